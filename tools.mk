@@ -44,7 +44,7 @@ endif
 
 # The node, and the harness's pools of jobs.
 RACE_PACKAGES := ./nodes/... ./cmd/registry ./model/pool ./internal/runner ./internal/search/reduce
-RACE_PACKAGES += ./internal/search/diagnose ./simtest/simtestcore ./internal/runner/system/open/target
+RACE_PACKAGES += ./internal/search/diagnose ./simtest/simtestcore ./internal/runner/target
 RACE_PACKAGES += ./cmd/muster/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
 # on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge

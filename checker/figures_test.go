@@ -192,7 +192,7 @@ func TestFiguresOfThePartitionsSides(t *testing.T) {
 	s.in.Plan.Injections = []run.Injection{{
 		At: at(1), Kind: run.KindPartition, Text: "partition n3 (leader), n1 | n2, with resets", HadEffect: true,
 		Machines: []string{"n3", "n1", "n2"},
-		Sides: [][]string{{"n1", "n3"}, {"n2"}},
+		Sides:    [][]string{{"n1", "n3"}, {"n2"}},
 	}}
 	for _, node := range []string{"n1", "n2", "n3"} {
 		s.reads("p1", node, model.ReadLocal, 5, 5.1)

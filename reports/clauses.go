@@ -2,7 +2,6 @@ package reports
 
 import (
 	"muster/checker/story"
-	"muster/reports/narrative"
 )
 
 // shownClause is a clause of the story. Its number links it to its source.
@@ -19,13 +18,13 @@ type shownSentence struct {
 
 // shownParagraph is a paragraph with numbered clauses.
 type shownParagraph struct {
-	narrative.Paragraph
+	Paragraph
 	Sentences []shownSentence
 }
 
 // clauses numbers the story's clauses and returns them by paragraph and as one list.
 func clauses(story []story.Sentence) (paragraphs []shownParagraph, all []shownClause) {
-	for _, p := range narrative.Paragraphs(story) {
+	for _, p := range StoryParagraphs(story) {
 		shown := shownParagraph{Paragraph: p}
 		for _, s := range p.Sentences {
 			first := len(all)

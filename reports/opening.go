@@ -9,7 +9,6 @@ import (
 	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model/words"
-	"muster/reports/narrative"
 )
 
 // This file has the words of a run's first screen.
@@ -116,7 +115,7 @@ func (r Result) violated() []verdict.Verdict {
 // violations with evidence, so the reason for any other result that needs attention precedes it.
 func (r Result) opening() (sentences []story.Sentence) {
 	if len(r.violated()) > 0 {
-		sentences = narrative.Summary(r.Story)
+		sentences = StorySummary(r.Story)
 	}
 	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
 		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != verdict.Violated || len(v.Evidence) == 0 {

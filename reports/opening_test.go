@@ -10,7 +10,6 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model/run"
-	"muster/reports/narrative"
 )
 
 func TestHeadline(t *testing.T) {
@@ -62,7 +61,7 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 	r, err := ReadResult(folder)
 	require.NoError(t, err)
-	require.NotEmpty(t, narrative.Summary(r.Story))
+	require.NotEmpty(t, StorySummary(r.Story))
 	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
 	require.Contains(t, r.opening()[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
 

@@ -19,7 +19,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
-	"muster/reports/narrative"
+	"muster/reports"
 )
 
 // audit compares the claims of a story with the records of its run.
@@ -43,7 +43,7 @@ func auditStory(t *testing.T, folder run.Folder) []story.Sentence {
 	a.undescribed = a.stretches()
 	recountLists(t, folder, a.undescribed)
 	sentences := checker.Tell(a.Input, verdicts)
-	summary := narrative.Summary(sentences)
+	summary := reports.StorySummary(sentences)
 	require.LessOrEqual(t, len(summary), 3)
 	isViolated := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
 		return v.Outcome == verdict.Violated && len(v.Evidence) > 0 && v.Objective == nil

@@ -12,7 +12,7 @@ import (
 	"muster/checker/story/claim"
 	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/reports/narrative"
+	"muster/reports"
 	"muster/scenarios"
 	"muster/sim/trace"
 )
@@ -72,7 +72,7 @@ func TestStoriesAgreeWithTheHistory(t *testing.T) {
 			for _, s := range sentences {
 				t.Log(s.Text)
 			}
-			expected[scenario.Name](t, narrative.Summary(sentences), sentences)
+			expected[scenario.Name](t, reports.StorySummary(sentences), sentences)
 		})
 	}
 }

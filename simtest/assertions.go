@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/model/run"
 )
 

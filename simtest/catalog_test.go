@@ -14,7 +14,7 @@ import (
 
 	"muster/internal/runner/live"
 	"muster/internal/runner/programs"
-	"muster/internal/runner/stage/nacosapi"
+	"muster/internal/runner/target"
 	"muster/model/testing/slow"
 	"muster/registries/cluster"
 	"muster/registries/nacos"
@@ -70,13 +70,13 @@ func freeAddresses(t *testing.T, count int) (addresses []string) {
 }
 
 // startCluster starts three of muster's nodes. It returns their addresses, and a file of commands that pause them.
-func startCluster(t *testing.T) (target, commands string) {
+func startCluster(t *testing.T) (reached, commands string) {
 	root, into, err := programs.SourceTree()
 	require.NoError(t, err)
 	built, err := live.BuildPrograms(t.Context(), root, into)
 	require.NoError(t, err)
 	addresses := freeAddresses(t, 3)
-	target = strings.Join(addresses, ",")
+	reached = strings.Join(addresses, ",")
 	text := `faults:
   pause:
     run: [sh, -c, 'kill -STOP $1', sh, "{node}"]
@@ -85,20 +85,20 @@ nodes:
 `
 	for _, address := range addresses {
 		node := exec.CommandContext(t.Context(), built.Registry,
-			"--addr", address, "--members", target, "--data", t.TempDir(), "--insecure", "--health-checks=false")
+			"--addr", address, "--members", reached, "--data", t.TempDir(), "--insecure", "--health-checks=false")
 		require.NoError(t, node.Start())
 		t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
 		text += fmt.Sprintf("  - {address: %q, name: %d}\n", address, node.Process.Pid)
 	}
-	urls, err := live.ParseTargets(target)
+	urls, err := live.ParseTargets(reached)
 	require.NoError(t, err)
 	require.Eventually(t, func() bool {
-		_, err := nacosapi.Cluster{URLs: urls}.Detect(t.Context())
+		_, err := target.NacosAPI{URLs: urls}.Detect(t.Context())
 		return err == nil
 	}, time.Minute, time.Second)
 	commands = filepath.Join(t.TempDir(), "commands.yaml")
 	require.NoError(t, os.WriteFile(commands, []byte(text), 0o666))
-	return target, commands
+	return reached, commands
 }
 
 func TestTheSuiteRunsOnACluster(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	code "muster/internal/runner/inspect/coverage"
+	code "muster/internal/runner/coverage"
 )
 
 var (

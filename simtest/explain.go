@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	code "muster/internal/runner/inspect/coverage"
+	code "muster/internal/runner/coverage"
 	"muster/model/explanation"
 	"muster/model/run"
 	"muster/simtest/simtestcore"

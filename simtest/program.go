@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/runner/programs"
 	"muster/model/run"
 	"muster/sim"

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/trace"
-	"muster/sim/worldview"
 	"muster/simtest/simtestcore"
 )
 
@@ -92,7 +91,7 @@ func (w *World) lost(r trace.Record) {
 	}
 	crash := len(w.injector.Injections())
 	evidence := w.stage.evidence[crash]
-	evidence.Losses, evidence.AllLosses = worldview.Losses(w.scheduler.sim.Machine(r.Machine))
+	evidence.Losses, evidence.AllLosses = sim.Losses(w.scheduler.sim.Machine(r.Machine))
 	w.stage.evidence[crash] = evidence
 }
 

@@ -8,11 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/trace"
-	"muster/sim/worldview"
 	"muster/simtest/simtestcore"
 )
 
@@ -76,7 +75,7 @@ func (a *attempt) writeFolder(folder run.Folder, r simtestcore.Result) error {
 func (e *execution) viewBefore(world *sim.World, next time.Duration) {
 	if at := e.recording.ViewAt; at != nil && *at < next && e.response.View == nil {
 		world.Skip(*at)
-		e.response.View = new(worldview.Of(world))
+		e.response.View = new(sim.ViewOf(world))
 	}
 }
 

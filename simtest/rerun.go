@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/sim/guest"
 	"muster/simtest/simtestcore"
 )

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/runner/system/open"
-	"muster/internal/runner/system/open/target"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/testing/tlstest"
 	"muster/registries"

@@ -27,7 +27,7 @@ import (
 	"muster/checker/verdict"
 	"muster/internal/runner/live"
 	"muster/internal/runner/programs"
-	"muster/internal/runner/system/open/target"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/testing/slow"

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
-	"muster/internal/runner/stage/ownership"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 	"muster/nodes/loopback"
@@ -162,6 +162,6 @@ func TestWhatARunCannotOwnIsRefusedBeforeAnyContact(t *testing.T) {
 	} {
 		code, _, stderr := invoke(t, "live", editedScenario(t, "nacos", edit...), "--target", closed[0])
 		require.Equal(t, exit.Failed, code, stderr)
-		require.Contains(t, stderr, ownership.ErrRefused.Error(), edit)
+		require.Contains(t, stderr, target.ErrNotOwned.Error(), edit)
 	}
 }

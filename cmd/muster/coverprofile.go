@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 )
 
 // covering holds the values of --coverprofile and --coverpkg. The profile is nil without the former.

@@ -17,7 +17,7 @@ import (
 	"muster/checker"
 	"muster/checker/consistency"
 	"muster/checker/exit"
-	"muster/cmd/muster/serve"
+	"muster/cmd/muster/stored"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -63,7 +63,7 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(folder, run.ReportFile))
 	require.NoError(t, err)
 	served := httptest.NewRecorder()
-	serve.Handler("", runs, t.TempDir(), execute).ServeHTTP(served,
+	stored.Handler("", runs, t.TempDir(), execute).ServeHTTP(served,
 		httptest.NewRequest(http.MethodGet, "http://127.0.0.1/runs/one/", nil))
 	for _, page := range []string{string(page), served.Body.String()} {
 		require.Regexp(t, `(?s)have no valid order.*n1 lost power.*<section id="timeline" data-packed="\w`, page)

@@ -15,7 +15,7 @@ import (
 	"muster/checker/verdict"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/runnertest"
-	"muster/internal/runner/stage/nacosapi"
+	"muster/internal/runner/target"
 	"muster/model/run"
 	"muster/model/testing/slow"
 	"muster/nodes/loopback"
@@ -245,7 +245,7 @@ func startTarget(t *testing.T) string {
 	require.NoError(t, node.Start())
 	t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
 	require.Eventually(t, func() bool {
-		_, err := nacosapi.Cluster{URLs: []string{"http://" + addresses[0]}}.Detect(t.Context())
+		_, err := target.NacosAPI{URLs: []string{"http://" + addresses[0]}}.Detect(t.Context())
 		return err == nil
 	}, time.Minute, 20*time.Millisecond)
 	return addresses[0]

@@ -11,7 +11,7 @@ import (
 	"muster/checker/exit"
 	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/reports/narrative"
+	"muster/reports"
 )
 
 // Real etcd loses its leader under virtual time. The matrix replays and explores it.
@@ -29,7 +29,7 @@ func requireElection(t *testing.T, folder string) {
 	t.Helper()
 	sentences, _, err := checker.ReadStory(run.Folder(folder))
 	require.NoError(t, err)
-	require.Contains(t, narrative.Paragraph{Sentences: sentences}.Text(), "was elected")
+	require.Contains(t, reports.Paragraph{Sentences: sentences}.Text(), "was elected")
 }
 
 // Consul loses its leader and its power, replays, and is explored. A run that cannot pass is shrunk to its cause.

@@ -3,11 +3,11 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"muster/cmd/muster/serve"
+	"muster/cmd/muster/stored"
 )
 
 func newServeCommand() *cobra.Command {
-	var s serve.Server
+	var s stored.Server
 	command := &cobra.Command{
 		Use:   "serve [FOLDER]",
 		Short: "Open runs in a browser, and inspect or fork them at any moment",

@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
-	"muster/cmd/muster/serve"
+	"muster/cmd/muster/stored"
 	"muster/model/run"
 	"muster/model/testing/slow"
 )
@@ -52,8 +52,8 @@ func TestServeRunsCommands(t *testing.T) {
 	slow.Test(t, "it replays and forks a run")
 	t.Parallel()
 	folder, forks := brief(t), t.TempDir()
-	site := serve.Handler("", string(folder), forks, execute)
-	press := func(page, form string) (answer serve.Result) {
+	site := stored.Handler("", string(folder), forks, execute)
+	press := func(page, form string) (answer stored.Result) {
 		request := httptest.NewRequest(http.MethodPost, "http://127.0.0.1:7"+page, strings.NewReader(form))
 		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		request.Header.Set("Origin", "http://127.0.0.1:7")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/cmd/muster/up"
+	"muster/cmd/muster/live"
 	"muster/internal/runner/system/source"
 	"muster/registries/known"
 )
@@ -40,7 +40,7 @@ in a network namespace that has no other interface.
 			if len(names) > 0 {
 				name = names[0]
 			}
-			return up.Run(command.Context(), name, nodes, insecure, command.OutOrStdout(), command.ErrOrStderr())
+			return live.Up(command.Context(), name, nodes, insecure, command.OutOrStdout(), command.ErrOrStderr())
 		},
 	}
 	countFlag(command, &nodes, "nodes", "n", 3, "how many nodes")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"muster/model/placeholder"
 	"muster/model/text"
 	"muster/nodes/auth"
 	"muster/nodes/node"
@@ -296,7 +295,7 @@ func (from sources) apply(s *settings, flagged map[string]bool) error {
 		if where == "" || flagged[setting.flag] || setting.flag == "members" && flagged["members-file"] {
 			continue
 		}
-		value, err := placeholder.Expand(value, from.lookup)
+		value, err := text.ExpandPlaceholders(value, from.lookup)
 		if err == nil && (value != "" || setting.blank) {
 			err = setting.use(&said, value)
 		}

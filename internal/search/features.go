@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"

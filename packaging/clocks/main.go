@@ -9,7 +9,7 @@ import (
 	"log"
 	"os"
 
-	"muster/internal/runner/stage/fakeclock"
+	"muster/internal/runner/fakeclock"
 )
 
 func main() {

@@ -9,7 +9,7 @@ import (
 
 	"muster/checker/signature"
 	"muster/checker/verdict"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/search/diagnose"
 	"muster/model/explanation"
 	"muster/model/run"

@@ -9,7 +9,7 @@ import (
 	"io"
 	"time"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/internal/search/cases"
 	"muster/scenarios"
 )

@@ -15,12 +15,12 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/model/explanation"
 	"muster/model/gocommand"
 	"muster/model/run"
+	"muster/sim"
 	"muster/sim/trace"
-	"muster/sim/worldview"
 )
 
 // A test's clients and checks exist only in its own program. So a command repeats its run through go test, with
@@ -103,7 +103,7 @@ type Response struct {
 	TraceHash string
 	// Moved has a sentence for each line of the run's faults that an edit has moved.
 	Moved   []string
-	View    *worldview.View
+	View    *sim.View
 	Capture *trace.Capture
 	// Explanation is nil unless the run was reproduced and has failed.
 	Explanation *explanation.Explanation

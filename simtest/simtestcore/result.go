@@ -11,7 +11,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/signature"
 	"muster/checker/verdict"
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/guest"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"muster/checker/signature"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/search"
 	"muster/internal/search/cases"
 	"muster/model/run"

@@ -10,7 +10,7 @@ import (
 
 	"muster/checker/measure"
 	"muster/checker/regression"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/search/changes"
 	"muster/scenarios"
 )

@@ -9,7 +9,7 @@ import (
 	"sort"
 	"time"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/search/changes"
 	"muster/model/progress"
 	"muster/sim"

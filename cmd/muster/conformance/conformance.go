@@ -15,11 +15,10 @@ import (
 
 	"muster/conformance"
 	"muster/internal/runner/live"
-	"muster/internal/runner/stage/nacosapi"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/open"
-	"muster/internal/runner/system/open/target"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model/pool"
 	"muster/model/progress"
 	"muster/model/run"
@@ -147,7 +146,7 @@ func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Resul
 		return nil, err
 	}
 	fmt.Fprintln(c.Stderr, "muster: warning: "+cluster.Changes(profile))
-	cluster.Login, cluster.Removed = c.Login, nacosapi.Cluster{URLs: urls}.Removed(ctx)
+	cluster.Login, cluster.Removed = c.Login, target.NacosAPI{URLs: urls}.Removed(ctx)
 	done := &counter{out: c.Stderr}
 	return cluster.Play(ctx, golden.Files(profile), c.Only, func(r golden.Result) {
 		if r.Needs == "" {

@@ -19,7 +19,7 @@ import (
 	"muster/cmd/muster/shrink"
 	"muster/cmd/muster/simulate"
 	"muster/cmd/muster/trace"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/runner/runs"
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"

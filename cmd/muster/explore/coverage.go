@@ -11,7 +11,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/cmd/muster/simulate"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/explore"

@@ -16,8 +16,8 @@ import (
 
 	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/internal/runner/coverage"
 	"muster/internal/runner/findings"
-	"muster/internal/runner/inspect/coverage"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"

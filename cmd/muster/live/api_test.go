@@ -24,8 +24,8 @@ import (
 	"muster/checker/verdict"
 	"muster/cmd/muster/conformance"
 	"muster/internal/runner/operated"
-	"muster/internal/runner/stage/nacosapi"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/testing/slow"
 	"muster/nodes/auth"
@@ -109,7 +109,7 @@ func (o offer) start(t *testing.T) *proxied {
 		}))
 	}
 	if o.grpc {
-		go forward(listen(nacosapi.GRPCAddress(p.address)), nacosapi.GRPCAddress(back))
+		go forward(listen(target.GRPCAddress(p.address)), target.GRPCAddress(back))
 	}
 	return p
 }

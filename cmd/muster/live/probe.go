@@ -12,8 +12,8 @@ import (
 
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
-	"muster/internal/runner/stage/nacosapi"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/known"
@@ -94,7 +94,7 @@ func (p probe) poll(ctx context.Context) (state registries.State, err error) {
 		var conn net.Conn
 		address := p.address
 		if p.access.API == access.GRPCOnly {
-			address = nacosapi.GRPCAddress(address)
+			address = target.GRPCAddress(address)
 		}
 		if conn, err = new(net.Dialer).DialContext(ctx, "tcp", address); err == nil {
 			state.Serves, _ = true, conn.Close() // nothing was sent

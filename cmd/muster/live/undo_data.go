@@ -13,10 +13,9 @@ import (
 	"muster/internal/runner/live"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/programs"
-	"muster/internal/runner/stage/remains"
 	"muster/internal/runner/system/open"
-	"muster/internal/runner/system/open/target"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model/run"
 	"muster/registries/access"
 )
@@ -24,7 +23,7 @@ import (
 // offerData lists the data that earlier runs have left in clusters, and applies the choice. It returns the number of
 // these runs.
 func (o UndoOffer) offerData(ctx context.Context, answers *bufio.Scanner) (found int, _ error) {
-	entries, unreadable := remains.Abandoned()
+	entries, unreadable := target.AbandonedEntries()
 	failed := []error{o.unlessUnasked(unreadable)}
 	for _, e := range entries {
 		hosts := operated.Hosts(e.URLs)
@@ -52,7 +51,7 @@ func (o UndoOffer) offerData(ctx context.Context, answers *bufio.Scanner) (found
 }
 
 // remove removes a run's data from its cluster.
-func (o UndoOffer) remove(ctx context.Context, d remains.Data) error {
+func (o UndoOffer) remove(ctx context.Context, d target.Data) error {
 	open.RemoveLeftovers(o.Output) // the run's clients must write no more
 	addresses := strings.Join(d.URLs, ",")
 	cluster, err := target.Parse(d.Registry, addresses, o.Login)
@@ -77,7 +76,7 @@ func (o UndoOffer) remove(ctx context.Context, d remains.Data) error {
 		return err
 	}
 	login := []string{run.EnvUsername + "=" + o.Login.Name, run.EnvPassword + "=" + o.Login.Password}
-	cleaner := remains.Cleaner{
+	cleaner := target.Cleaner{
 		Workload: built.Workload, Log: o.Output,
 		Environment: slices.Concat(access.Without(os.Environ()), login, spec.Access.Environment()),
 	}

@@ -10,7 +10,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/internal/runner"
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/model"
 	"muster/model/difference"
 	"muster/model/run"

@@ -11,9 +11,9 @@ import (
 	"slices"
 
 	"muster/checker/exit"
+	"muster/internal/runner/rerun"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/stage/rerun"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/model/run"

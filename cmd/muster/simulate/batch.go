@@ -14,7 +14,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/internal/runner"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/runner/runs"
 	"muster/model/progress"
 	"muster/model/run"

@@ -1,4 +1,4 @@
-// Package stored implements the commands that only work on stored runs: muster check, report and prune.
+// Package stored implements the commands that only work on stored runs: muster check, report, serve and prune.
 package stored
 
 import (

@@ -12,7 +12,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/internal/runner"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/search/sweep"
 	"muster/model/run"
 	"muster/model/words"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"muster/internal/runner"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/sim/guest"
 	"muster/sim/prune"
 )

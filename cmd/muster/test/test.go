@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"muster/checker/exit"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/model/secret"
 	"muster/model/vault"
 	"muster/model/words"

@@ -15,8 +15,8 @@ import (
 	"muster/internal/runner/system/open"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 	"muster/sim/trace"
-	"muster/sim/worldview"
 	"muster/simtest/simtestcore"
 )
 
@@ -145,7 +145,7 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 		return errors.New("only simulated runs can be inspected")
 	}
 	s := state{
-		folder: in.Folder, before: before, at: at, world: worldview.Of(stage.World()), injected: execution.Injections(),
+		folder: in.Folder, before: before, at: at, world: sim.ViewOf(stage.World()), injected: execution.Injections(),
 	}
 	if next, more := execution.Next(); more {
 		s.next = next

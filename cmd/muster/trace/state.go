@@ -17,7 +17,7 @@ import (
 	"muster/model/records"
 	"muster/model/run"
 	"muster/model/words"
-	"muster/sim/worldview"
+	"muster/sim"
 )
 
 // state prints the state of a run that is paused at one moment.
@@ -25,7 +25,7 @@ type state struct {
 	folder run.Folder
 	before run.Run
 	at     runs.Moment
-	world  worldview.View
+	world  sim.View
 	// injected are the faults so far, without an Until if they are active. next is the time of the next, or 0.
 	injected []run.Injection
 	next     time.Duration

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"muster/internal/runner/stage/nacosapi"
+	"muster/internal/runner/target"
 	"muster/registries/nacos"
 )
 
@@ -17,7 +17,7 @@ func (s *Stage) detectAPI(ctx context.Context, node string) (err error) {
 	if release == nil || release.Facts().Name != (nacos.Registry{}).Facts().Name {
 		return nil
 	}
-	cluster := nacosapi.Cluster{URLs: []string{"http://" + s.host.address(node)}, Dial: s.host.dial(node)}
+	cluster := target.NacosAPI{URLs: []string{"http://" + s.host.address(node)}, Dial: s.host.dial(node)}
 	if s.api, err = cluster.Detect(ctx); err != nil {
 		return fmt.Errorf("live stage: %s: %w", release, err)
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/runner/stage/fakeclock"
+	"muster/internal/runner/fakeclock"
 	"muster/model/run"
 	"muster/scenarios"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/internal/runner/stage/fakeclock"
+	"muster/internal/runner/fakeclock"
 	"muster/model/run"
 	"muster/registries/leftovers"
 	"muster/registries/zookeeper"

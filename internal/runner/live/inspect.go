@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net"
 
-	"muster/internal/runner/stage/fakeclock"
+	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/system/fit"
 	"muster/registries/leftovers"
 	"muster/scenarios"

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/stage"
-	"muster/internal/runner/stage/fakeclock"
 	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"

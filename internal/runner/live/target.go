@@ -13,10 +13,8 @@ import (
 	"time"
 
 	"muster/internal/runner/stage"
-	"muster/internal/runner/stage/nacosapi"
-	"muster/internal/runner/stage/ownership"
-	"muster/internal/runner/stage/remains"
 	"muster/internal/runner/system"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -57,8 +55,8 @@ type TargetOptions struct {
 type Target struct {
 	options TargetOptions
 	// data says where the clients write. entry is its note in the journal, or nil.
-	data     remains.Data
-	entry    *remains.Entry
+	data     target.Data
+	entry    *target.JournalEntry
 	recorder *scenarios.Recorder
 	stopwatch
 	clients *process
@@ -68,7 +66,7 @@ type Target struct {
 	system system.Description
 	// heard is the function given to Listen, or nil.
 	heard  func(run.LogLine)
-	writes remains.Writes
+	writes target.Writes
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -80,7 +78,7 @@ func ParseTargets(text string) ([]string, error) {
 // NewTarget returns the stage for one run on a running cluster.
 func NewTarget(options TargetOptions) *Target {
 	t := &Target{
-		options: options, data: remains.Data{URLs: options.URLs, Token: options.Token},
+		options: options, data: target.Data{URLs: options.URLs, Token: options.Token},
 		system: system.Registry(cmp.Or[registries.Registry](options.Registry, nacos.Registry{}), ""),
 	}
 	if options.Registry != nil {
@@ -105,7 +103,7 @@ func (t *Target) Boot(
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
 	if t.system.Can.SpeakNacos && t.options.Access.API == "" {
-		t.options.Access.API, err = nacosapi.Cluster{URLs: t.data.URLs, Access: t.options.Access}.Detect(ctx)
+		t.options.Access.API, err = target.NacosAPI{URLs: t.data.URLs, Access: t.options.Access}.Detect(ctx)
 		if err != nil && !errors.Is(err, access.ErrDenied) { // the clients log in by themselves
 			return nil, fmt.Errorf("live stage: %w", err)
 		}
@@ -137,7 +135,7 @@ func (t *Target) Boot(
 	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
 }
 
-func (t *Target) scope() ownership.Scope { return ownership.Of(t.data.Token) }
+func (t *Target) scope() target.Scope { return target.ScopeOf(t.data.Token) }
 
 // environment returns the variables of the clients.
 func (t *Target) environment() []string {

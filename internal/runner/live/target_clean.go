@@ -6,8 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"muster/internal/runner/stage/ownership"
-	"muster/internal/runner/stage/remains"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 )
@@ -19,7 +18,7 @@ func (t *Target) announce(load model.Load) {
 	if load.Namespace != "" {
 		fmt.Fprintf(t.options.Log, renamed, load.Namespace, t.Namespace())
 	}
-	for _, name := range ownership.OtherNamespaces(load) {
+	for _, name := range target.OtherNamespaces(load) {
 		fmt.Fprintf(t.options.Log, renamed, name, t.scope().Rename(name))
 	}
 }
@@ -36,7 +35,7 @@ func (t *Target) noteData(load model.Load, folder run.Folder) {
 	absolute, err := filepath.Abs(string(folder))
 	if err == nil {
 		t.data.Folder = run.Folder(absolute)
-		t.entry, err = remains.Note(t.data)
+		t.entry, err = target.NoteWrites(t.data)
 	}
 	if err != nil {
 		fmt.Fprintf(t.options.Log, "muster: warning: if muster is killed, --undo cannot remove this run's data, "+
@@ -46,7 +45,7 @@ func (t *Target) noteData(load model.Load, folder run.Folder) {
 
 // clean removes what the clients may have written. If that fails, the data stays in the journal.
 func (t *Target) clean(ctx context.Context) error {
-	cleaner := remains.Cleaner{Workload: t.options.Workload, Environment: t.environment(), Log: t.options.Log}
+	cleaner := target.Cleaner{Workload: t.options.Workload, Environment: t.environment(), Log: t.options.Log}
 	err := cleaner.Remove(ctx, t.data, &t.writes)
 	switch {
 	case t.entry == nil:

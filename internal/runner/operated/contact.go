@@ -7,8 +7,8 @@ import (
 
 	"muster/internal/runner/live"
 	"muster/internal/runner/system/fit"
-	"muster/internal/runner/system/open/target"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/registries/access"
 	"muster/scenarios"

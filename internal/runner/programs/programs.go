@@ -21,8 +21,8 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/stage/fakeclock"
 	"muster/model/gocommand"
 	"muster/model/progress"
 	"muster/scenarios"

@@ -9,7 +9,6 @@ import (
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
-	"muster/sim/worldview"
 )
 
 // injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
@@ -25,7 +24,7 @@ type injected struct {
 	until   time.Duration
 	// lifted is set while a flapping cut is lifted.
 	lifted bool
-	// losses and allLosses describe what a crash did to files; see worldview.Losses.
+	// losses and allLosses describe what a crash did to files; see sim.Losses.
 	losses, allLosses string
 	// countBefore is the result of Stage.count at the injection, and enabled has Stage.enabled for each target.
 	countBefore uint64
@@ -121,6 +120,6 @@ func (s *Stage) apply(ctx context.Context, now *injected) error {
 			crashed = append(crashed, m)
 		}
 	}
-	now.losses, now.allLosses = worldview.Losses(crashed...)
+	now.losses, now.allLosses = sim.Losses(crashed...)
 	return nil
 }

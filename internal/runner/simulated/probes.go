@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/sim"
 )
 

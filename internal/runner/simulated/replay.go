@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/model/run"
 	"muster/sim/guest"
 )

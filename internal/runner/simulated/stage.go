@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"

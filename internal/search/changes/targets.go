@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/model/difference"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"muster/internal/runner/stage/rerun"
+	"muster/internal/runner/rerun"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"

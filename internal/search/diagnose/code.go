@@ -12,7 +12,7 @@ import (
 	"unicode"
 
 	"muster/checker/signature"
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/model/run"
 	"muster/model/words"
 	"muster/sim"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/changes"
 	"muster/model"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/internal/runner/inspect/coverage"
+	"muster/internal/runner/coverage"
 	"muster/internal/search/changes"
 	"muster/model/difference"
 	"muster/scenarios"

@@ -2,7 +2,7 @@ package explore
 
 import (
 	"muster/checker/verdict"
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/search"
 )
 

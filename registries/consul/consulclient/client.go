@@ -22,7 +22,7 @@ import (
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/consul"
-	"muster/registries/internal/decoded"
+	"muster/registries/entries"
 )
 
 // Registry is Consul with its clients.
@@ -331,7 +331,7 @@ func (c *client) list(ctx context.Context, node int, service model.Service,
 }
 
 // serviceEntries holds the entries of recent lists, for all clients of the process.
-var serviceEntries decoded.Cache[api.ServiceEntry]
+var serviceEntries entries.DecodeCache[api.ServiceEntry]
 
 // health sends the request of api.Health.Service. The caller must not change the entries.
 func (c *client) health(node int, service model.Service,

@@ -87,7 +87,7 @@ func (c *storeClient) Inspect(ctx context.Context, name string) (kv.Data, error)
 	if err != nil {
 		return kv.Data{}, err
 	}
-	answer := kv.Data{Revision: meta.LastIndex, Entries: entries(pairs...)}
+	answer := kv.Data{Revision: meta.LastIndex, Entries: entriesOf(pairs...)}
 	for i, pair := range pairs {
 		answer.Entries[i].CreateRevision = pair.CreateIndex
 	}
@@ -117,9 +117,9 @@ func refusedIfUnsent(err error) error {
 func (c *storeClient) get(key string, options *api.QueryOptions) (kv.Data, error) {
 	pair, _, err := c.servers[c.at].KV().Get(key, options)
 	if pair == nil {
-		return kv.Data{Entries: entries()}, err
+		return kv.Data{Entries: entriesOf()}, err
 	}
-	return kv.Data{Revision: pair.ModifyIndex, Entries: entries(pair)}, nil
+	return kv.Data{Revision: pair.ModifyIndex, Entries: entriesOf(pair)}, nil
 }
 
 func (c *storeClient) list(name string, options *api.QueryOptions) (kv.Data, error) {
@@ -128,7 +128,7 @@ func (c *storeClient) list(name string, options *api.QueryOptions) (kv.Data, err
 		return kv.Data{}, err
 	}
 	// The index is that of the last change under the prefix.
-	return kv.Data{Revision: meta.LastIndex, Entries: entries(pairs...)}, nil
+	return kv.Data{Revision: meta.LastIndex, Entries: entriesOf(pairs...)}, nil
 }
 
 // delete also changes a key outside the store, because a deletion does not return its index.
@@ -159,7 +159,7 @@ func (c *storeClient) write(ctx context.Context, first api.KVTxnOps, sets ...*ap
 	reads := len(response.Results) - len(sets)
 	answer := kv.Data{Revision: response.Results[reads].ModifyIndex}
 	if len(first) > 0 {
-		answer.Entries = entries(response.Results[:reads]...)
+		answer.Entries = entriesOf(response.Results[:reads]...)
 	}
 	return answer, nil
 }
@@ -168,7 +168,7 @@ func set(key, value string) *api.KVTxnOp {
 	return &api.KVTxnOp{Verb: api.KVSet, Key: key, Value: []byte(value)}
 }
 
-func entries(pairs ...*api.KVPair) []kv.Entry {
+func entriesOf(pairs ...*api.KVPair) []kv.Entry {
 	all := []kv.Entry{}
 	for _, pair := range pairs {
 		all = append(all, kv.Entry{Key: pair.Key, Value: string(pair.Value), Revision: pair.ModifyIndex})

@@ -26,8 +26,8 @@ import (
 	"muster/model"
 	"muster/registries"
 	"muster/registries/access"
+	"muster/registries/entries"
 	"muster/registries/etcd"
-	"muster/registries/internal/decoded"
 )
 
 // Registry is etcd with its clients.
@@ -245,7 +245,7 @@ func list(ctx context.Context, at *clientv3.Client, service model.Service,
 }
 
 // endpointValues holds what package endpoints has written, for all clients of the process.
-var endpointValues decoded.Cache[struct {
+var endpointValues entries.DecodeCache[struct {
 	Addr     string
 	Metadata metadata
 }]

@@ -96,7 +96,9 @@ func Find(text string) (_ Bug, release string, ok bool) {
 }
 
 // Shows reports whether a verdict is a violation with the bug's symptom.
-func (b Bug) Shows(v verdict.Verdict) bool { return v.Outcome == verdict.Violated && v.Cause == b.Cause }
+func (b Bug) Shows(v verdict.Verdict) bool {
+	return v.Outcome == verdict.Violated && v.Cause == b.Cause
+}
 
 // Control describes the bug's control: "v1.6.1", "v3.6.16 without the fault compact".
 func (b Bug) Control() string {

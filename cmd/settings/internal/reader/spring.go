@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"muster/cmd/settings/internal/value"
-	"muster/model/placeholder"
 	"muster/model/spelling"
+	"muster/model/text"
 	"muster/registries"
 )
 
@@ -249,12 +249,12 @@ func (g *gatherer) springLookup(counts func(setting) bool) value.Lookup {
 
 // expand replaces the placeholders of a value. muster's environment is not the server's, so one that the file does not
 // set has its default. A value with a placeholder that has neither stays as it is.
-func expand(text string, lookup value.Lookup) string {
-	if !strings.Contains(text, "${") {
-		return text
+func expand(content string, lookup value.Lookup) string {
+	if !strings.Contains(content, "${") {
+		return content
 	}
 	defaulted := ""
-	expanded, err := placeholder.Expand(text, func(name string) (string, bool) {
+	expanded, err := text.ExpandPlaceholders(content, func(name string) (string, bool) {
 		found, set := lookup(name)
 		if !set {
 			defaulted = value.Defaulted
@@ -262,7 +262,7 @@ func expand(text string, lookup value.Lookup) string {
 		return found, set
 	})
 	if err != nil {
-		return text
+		return content
 	}
 	return expanded + defaulted
 }

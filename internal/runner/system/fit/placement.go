@@ -9,8 +9,8 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
-	"muster/internal/runner/stage/ownership"
 	"muster/internal/runner/system"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -67,7 +67,7 @@ func hasSteps(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != n
 // that they write.
 func faultless() (names []string) {
 	for _, s := range scenarios.Catalog() {
-		if !hasSteps(s.WithoutEpisodes()) && ownership.Check(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
+		if !hasSteps(s.WithoutEpisodes()) && target.CheckOwnership(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
 			names = append(names, s.Name)
 		}
 	}
@@ -129,7 +129,7 @@ func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 	if !scenario.IsBuiltIn() {
 		c.Arguments = described.Arguments
 	}
-	if err := ownership.Check(scenario.Load); err != nil {
+	if err := target.CheckOwnership(scenario.Load); err != nil {
 		return scenario, fmt.Errorf("%s is refused: %w", scenario.Name, err)
 	}
 	return scenario, nil

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"muster/internal/runner/inspect/assertions"
+	"muster/internal/runner/assertions"
 	"muster/internal/runner/system"
 	"muster/model/run"
 )

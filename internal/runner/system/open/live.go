@@ -10,14 +10,13 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/live"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/stage/fakeclock"
-	"muster/internal/runner/stage/ownership"
 	"muster/internal/runner/system"
-	"muster/internal/runner/system/open/target"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model/progress"
 	"muster/model/run"
 	"muster/registries"
@@ -63,7 +62,7 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 // newTarget returns the stage for one run on a running cluster.
 func (s *System) newTarget(log io.Writer) *live.Target {
 	options := live.TargetOptions{
-		Workload: s.workload, URLs: s.Placement.URLs, Token: ownership.NewToken(), Access: s.Spec.Access, Log: log,
+		Workload: s.workload, URLs: s.Placement.URLs, Token: target.NewToken(), Access: s.Spec.Access, Log: log,
 		Journaled: true,
 	}
 	if s.Can.SpeakNacos {

@@ -7,9 +7,9 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/runner/clients"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
-	"muster/internal/runner/stage/clients"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/source"
 	"muster/model/progress"

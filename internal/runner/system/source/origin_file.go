@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/runner/clients"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/revision"
-	"muster/internal/runner/stage/clients"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/source/systemfile"
 	"muster/model/document"

@@ -1,0 +1,206 @@
+package target
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+
+	"muster/model"
+	"muster/model/run"
+	"muster/model/words"
+	"muster/registries/access"
+	"muster/scenarios"
+)
+
+// Cluster is a running cluster with its TLS settings and credentials.
+type Cluster struct {
+	// Registry is the name of its driver. It is empty for the Nacos protocols.
+	Registry string
+	// URLs are the nodes' base URLs. They contain no login.
+	URLs   []string
+	Access access.Access
+	// LinearizableReads is set by Contact if the nodes add such reads to Nacos's API.
+	LinearizableReads bool
+}
+
+// Parse returns the cluster at a list of addresses, with the TLS settings and the login from the environment. The
+// argument login, if not empty, replaces the environment's. Parse contacts nothing.
+func Parse(registry, addresses string, who scenarios.Login) (Cluster, error) {
+	nodes, err := access.ParseAddresses(addresses)
+	if err != nil {
+		return Cluster{}, err
+	}
+	if who.Name != "" {
+		nodes.Username, nodes.Password = who.Name, who.Password
+	}
+	a, err := access.Read(registry, nodes, os.Getenv)
+	return Cluster{Registry: registry, URLs: nodes.URLs(a.Scheme()), Access: a}, err
+}
+
+// Contact checks what needs no build: that all nodes accept connections and the TLS settings, and that a Nacos cluster
+// accepts the login. It returns the cluster with the session of that login, and with the API that it offers.
+func (c Cluster) Contact(ctx context.Context) (_ Cluster, err error) {
+	if c.Access.TLS != nil {
+		if err := c.probe(ctx, c.Access.TLS, 0); err != nil {
+			return c, err
+		}
+	}
+	if !c.speaksNacos() {
+		return c, Reach(ctx, c.URLs)
+	}
+	if c.Access, err = logIn(ctx, c.URLs, c.Access); err == nil {
+		c.Access.API, err = c.nacos().Detect(ctx)
+	}
+	c.LinearizableReads = err == nil && c.nacos().OffersLinearizableReads(ctx)
+	// Ports that expect TLS look like ports without an HTTP API.
+	unexplained := err != nil && !errors.Is(err, access.ErrDenied)
+	if c.Access.TLS == nil && (unexplained || c.Access.API == access.GRPCOnly) {
+		return c, cmp.Or(c.probe(ctx, nil, 0), err)
+	}
+	return c, err
+}
+
+func (c Cluster) speaksNacos() bool { return c.Registry == "" }
+
+func (c Cluster) nacos() NacosAPI { return NacosAPI{URLs: c.URLs, Access: c.Access} }
+
+// probe checks a TLS configuration at each node's port plus an offset, and returns the first node's error.
+func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) error {
+	failed := make([]error, len(c.URLs))
+	var probing sync.WaitGroup
+	for i, url := range c.URLs {
+		probing.Go(func() {
+			host, digits, _ := net.SplitHostPort(hostOf(url))
+			if port, err := strconv.Atoi(digits); err == nil { // otherwise the clients report it
+				failed[i] = c.Access.Probe(ctx, config, net.JoinHostPort(host, strconv.Itoa(port+offset)))
+			}
+		})
+	}
+	probing.Wait()
+	return cmp.Or(failed...)
+}
+
+// TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
+// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that. It only writes
+// other failures to log, because the run judges them. It also writes there which of Nacos's APIs the clients use.
+func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
+	grpc := c.speaksNacos() && protocol == model.GRPC
+	if grpc && c.Access.GRPC != nil {
+		if err := c.probe(ctx, c.Access.GRPC, GRPCOffset); err != nil {
+			return err
+		}
+	}
+	if c.speaksNacos() {
+		fmt.Fprintln(log, describeAPI(c.Access, protocol))
+	}
+	failures, err := c.runCheck(ctx, workload, protocol, log)
+	if err != nil || len(failures) == 0 {
+		return err
+	}
+	for _, f := range failures {
+		if f.Denied {
+			return fmt.Errorf("%s: %s; %s", hostOf(c.URLs[f.Node]), f.Error, c.Access.LoginAdvice())
+		}
+	}
+	switch {
+	case grpc && c.Access.GRPC == nil:
+		err = c.probe(ctx, nil, GRPCOffset)
+	case !c.speaksNacos() && c.Access.TLS == nil:
+		err = c.probe(ctx, nil, 0)
+	}
+	if err != nil {
+		return err
+	}
+	// A server's error may pass, unlike a refusal, a malformed answer or a closed port.
+	mayPass := func(f failure) bool { return f.Status >= http.StatusInternalServerError || f.Status == 0 && !grpc }
+	if c.speaksNacos() && len(failures) == len(c.URLs) && !slices.ContainsFunc(failures, mayPass) {
+		if grpc {
+			if err := c.nacos().CheckGRPC(ctx); err != nil {
+				return fmt.Errorf("%w; open that port, or use --protocol http", err)
+			}
+		}
+		return fmt.Errorf("no node accepts the clients' calls: %s: %s", hostOf(c.URLs[0]), failures[0].Error)
+	}
+	for _, f := range failures {
+		fmt.Fprintf(log, "muster: warning: a trial call to %s failed: %s\n", hostOf(c.URLs[f.Node]), f.Error)
+	}
+	return nil
+}
+
+// DeniesPersistent tries a driver's writes without a lease, which may need a permission of their own. It returns the
+// cluster's refusal, or "".
+func (c Cluster) DeniesPersistent(ctx context.Context, workload string, log io.Writer) (string, error) {
+	failures, err := c.runCheck(ctx, workload, model.HTTP, log, "--persistent")
+	for _, f := range failures {
+		if f.Denied {
+			return "the login may not write without a lease, see docs/reference/live-clusters.md: " + f.Error, nil
+		}
+	}
+	return "", err
+}
+
+// failure is a line that workload --check prints.
+type failure struct {
+	// Node is an index into Cluster.URLs.
+	Node   int
+	Error  string
+	Denied bool
+	// Status is as in client.Answer.
+	Status int
+}
+
+// runCheck runs workload --check, and writes to log what that could not remove.
+func (c Cluster) runCheck(
+	ctx context.Context, workload string, protocol model.Protocol, log io.Writer, flags ...string,
+) ([]failure, error) {
+	var nodes []string
+	for i, url := range c.URLs {
+		nodes = append(nodes, scenarios.NodeName(i+1)+"="+url)
+	}
+	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
+		"--check", string(cmp.Or(protocol, model.HTTP)))
+	// Neither the terminal nor ctx may kill it before it has cleaned up.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
+	if c.Access.API != "" {
+		flags = append(flags, "--api", string(c.Access.API))
+	}
+	command.Args = append(command.Args, flags...)
+	var stderr bytes.Buffer
+	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr
+	output, err := command.Output()
+	for line := range strings.Lines(stderr.String()) {
+		if event, _ := run.ParseNodeEvent("", run.LogLine{Text: line}); event.Text("level") == slog.LevelWarn.String() {
+			fmt.Fprintf(log, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",
+				event.Text("namespace"), words.OneLine(event.Text("error")))
+		}
+	}
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), fmt.Errorf("trying the clients: %w: %s", err, bytes.TrimSpace(stderr.Bytes())))
+	}
+	var failures []failure
+	for line := range bytes.Lines(output) {
+		var f failure
+		if err := json.Unmarshal(line, &f); err != nil {
+			return nil, fmt.Errorf("trying the clients: %w", err)
+		}
+		f.Error = words.OneLine(strings.ReplaceAll(f.Error, "not done: ", ""))
+		failures = append(failures, f)
+	}
+	return failures, nil
+}

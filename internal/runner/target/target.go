@@ -1,0 +1,67 @@
+// Package target protects a running cluster that muster did not start. It checks the cluster before any load, confines
+// a run to namespaces of its own, and removes what the run has written.
+package target
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"muster/nodes/client/login"
+	"muster/registries/access"
+	"muster/scenarios"
+)
+
+// timeout limits one request to a node.
+const timeout = 5 * time.Second
+
+// Reach checks that the nodes at some base URLs accept connections.
+func Reach(ctx context.Context, urls []string) error {
+	dialer := net.Dialer{Timeout: timeout}
+	for _, url := range urls {
+		connection, err := dialer.DialContext(ctx, "tcp", hostOf(url))
+		if err != nil {
+			return fmt.Errorf("cannot reach node %s; give the ip:port of a running node: %w", hostOf(url), err)
+		}
+		connection.Close()
+	}
+	return nil
+}
+
+// hostOf returns the "host:port" of a base URL.
+func hostOf(url string) string {
+	_, host, _ := strings.Cut(url, "://")
+	return host
+}
+
+// logIn returns the access with a session at the Nacos nodes at some base URLs, if it has a login.
+func logIn(ctx context.Context, urls []string, a access.Access) (access.Access, error) {
+	if a.Username == "" {
+		return a, nil
+	}
+	session, err := login.New(login.Options{
+		Nodes: urls, Name: a.Username, Password: a.Password, Timeout: timeout, TLS: a.TLS,
+	})
+	if err == nil {
+		_, err = session.Token(ctx)
+	}
+	if err != nil {
+		return a, errors.New(a.Redactor()(err.Error()))
+	}
+	a.Session = session
+	return a, nil
+}
+
+// CheckLogin returns an error unless the Nacos nodes at some base URLs accept a login. For an empty login, they must
+// offer an API to anonymous clients.
+func CheckLogin(ctx context.Context, urls []string, who scenarios.Login) (err error) {
+	if who.Name == "" {
+		_, err = NacosAPI{URLs: urls}.Detect(ctx)
+	} else {
+		_, err = logIn(ctx, urls, access.Access{Username: who.Name, Password: who.Password})
+	}
+	return err
+}
