@@ -35,11 +35,10 @@ func (d *Distro) ConfirmSilence(clientIDs []string) bool {
 	// A deadline would make the pool doubt the connection, which Raft shares.
 	timer := time.AfterFunc(confirmPatience, cancel)
 	defer timer.Stop()
-	request := ClientCopiesRequest{ClientIDs: clientIDs[:d.config.mentionable(clientIDs)]}
 	targets := d.targets()
 	answered := make(chan bool, len(targets))
 	for _, t := range targets {
-		go func() { answered <- !t.up() || t.adoptCopies(ctx, request) }()
+		go func() { answered <- !t.up() || t.adoptCopies(ctx, clientIDs) }()
 	}
 	allAnswered := true
 	for range targets {
@@ -48,11 +47,18 @@ func (d *Distro) ConfirmSilence(clientIDs []string) bool {
 	return allAnswered
 }
 
-// adoptCopies sends a request to the peer, and reports whether it has answered.
-func (t *target) adoptCopies(ctx context.Context, request ClientCopiesRequest) bool {
-	asked := time.Now()
-	var response ClientCopiesResponse
-	err := t.distro.config.Peers.Call(ctx, t.peer, request, &response)
-	t.distro.adopt(t.peer, response.Copies, asked)
-	return err == nil
+// adoptCopies asks the peer in as many messages as needed, and reports whether it has answered all.
+func (t *target) adoptCopies(ctx context.Context, clientIDs []string) bool {
+	for len(clientIDs) > 0 {
+		count := t.distro.config.mentionable(clientIDs)
+		request := ClientCopiesRequest{ClientIDs: clientIDs[:count]}
+		askedAt := time.Now()
+		var response ClientCopiesResponse
+		if t.distro.config.Peers.Call(ctx, t.peer, request, &response) != nil {
+			return false
+		}
+		t.distro.adopt(t.peer, response.Copies, askedAt)
+		clientIDs = clientIDs[count:]
+	}
+	return true
 }

@@ -1,7 +1,7 @@
 package liveness
 
 import (
-	"slices"
+	"maps"
 	"time"
 
 	"muster/nodes/registry"
@@ -24,15 +24,14 @@ func (l *Liveness) isDoubtful(p registry.Publication, now time.Time) bool {
 // checkDoubtful checks clients after asking the peers about them. If a peer does not answer, the clients wait for the
 // next check, but only once.
 func (l *Liveness) checkDoubtful(clientIDs []string, now time.Time) {
-	postponedBefore := l.postponed
-	l.postponed = nil
+	maps.DeleteFunc(l.postponedAt, func(_ string, at time.Time) bool { return now.Sub(at) >= 2*CheckInterval })
 	if len(clientIDs) == 0 {
 		return
 	}
 	isConfirmed := l.options.ConfirmSilence(clientIDs)
 	for _, id := range clientIDs {
-		if _, hasWaited := slices.BinarySearch(postponedBefore, id); !isConfirmed && !hasWaited {
-			l.postponed = append(l.postponed, id)
+		if _, hasWaited := l.postponedAt[id]; !isConfirmed && !hasWaited {
+			l.postponedAt[id] = now
 			continue
 		}
 		for _, p := range l.options.Registry.AppendPublications(nil, id) {
