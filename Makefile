@@ -22,7 +22,7 @@ endif
 
 # On linux/amd64, muster runs guests with its own compiler. Elsewhere, and with ENGINE=wazero, it uses a patched wazero
 # (sim/machine/unchecked), which build/fast.mod selects. CHECKED=1 keeps its bounds checks. All give the same results.
-export MUSTER_ENGINE ?= $(if $(CHECKED),checked,$(ENGINE))
+export MUSTER_ENGINE := $(or $(if $(CHECKED),checked,$(ENGINE)),$(MUSTER_ENGINE))
 patched_flags := -tags=unchecked,minimal '-modfile=$(CURDIR)/build/fast.mod'
 ifneq ($(filter wazero,$(MUSTER_ENGINE))$(shell $(GO) env GOOS GOARCH),linux amd64)
 fast       := build/fast.mod

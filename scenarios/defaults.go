@@ -244,9 +244,9 @@ func (p Plan) spares() (first, last int) {
 	for _, step := range p {
 		var added []Role
 		switch fault := step.Fault; {
-		case fault.Kind == run.KindAddNode:
+		case fault.Kind.Effects() == run.ListsNodes|run.StartsSpares:
 			added = fault.On
-		case fault.Kind == run.KindReplaceNode && len(fault.Sides) == 2:
+		case fault.Kind.Effects() == run.ChangesMembers && len(fault.Sides) == 2:
 			added = fault.Sides[1]
 		}
 		for _, role := range added {
@@ -321,7 +321,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 // longestLinkDelay returns the longest delay of a slow link that still works with the default bounds.
 func (p Plan) longestLinkDelay() (longest time.Duration) {
 	for _, step := range p {
-		if f := step.Fault; f.Kind == run.KindSlowLink && f.Delay <= facts.MaxDelay(history.DefaultBounds().Sync) {
+		if f := step.Fault; f.Kind.Has(run.DelaysPackets) && f.Delay <= facts.MaxDelay(history.DefaultBounds().Sync) {
 			longest = max(longest, f.Delay)
 		}
 	}

@@ -333,7 +333,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			if now := e.stage.Now(); e.stage.Name() != StageSimulated && record.Harms() && now > record.At {
 				record.Completed = now
 			}
-			if injection.Kind == run.KindDiskRepair {
+			if injection.Kind.Has(run.RepairsDisk) {
 				e.recorder.repairs(injection, e.failedDisks(), record.At+e.bounds.Sync)
 			}
 			injection.At = record.At

@@ -81,7 +81,7 @@ type Parameters struct {
 
 // Undo returns the usual step that undoes all faults of a kind.
 func Undo(kind run.Kind) Fault {
-	if kind.Remedy() == run.KindHeal {
+	if kind.Remedy().Has(run.HealsNetwork) {
 		return Heal()
 	}
 	return Fault{Kind: kind.Remedy(), On: Side(Victims)}
@@ -115,7 +115,7 @@ func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) 
 	case len(beyond) > 0:
 		add("kind", fmt.Errorf("%s: %w", f.Kind, beyond[0].err))
 		return wrong
-	case f.Kind == run.KindDelay && f.Site == "":
+	case f.Kind.HasOnly(run.DelaysGoroutine) && f.Site == "":
 		add("kind", fmt.Errorf("%s: site is missing; give a file and a line, such as store.go:88, to delay a "+
 			"goroutine, or use the kind %s to delay packets: %s", f.Kind, run.KindSlowLink, formOf(run.KindSlowLink)))
 	case nodes < kind.Nodes:
@@ -323,7 +323,7 @@ func (f Fault) check(parameter run.Parameter) error {
 		return fmt.Errorf("delay must be at most 1h, got %v", f.Delay)
 	case parameter == run.ParameterShare && !(f.Share > 0 && f.Share <= 1):
 		return fmt.Errorf("share must be above 0 and at most 1, got %v", f.Share)
-	case parameter == run.ParameterShare && f.Share < 1e-6 && f.Kind == run.KindSlowCPU:
+	case parameter == run.ParameterShare && f.Share < 1e-6 && f.Kind.Has(run.SlowsCPU):
 		return fmt.Errorf("share must be at least 0.000001, got %v", f.Share)
 	case parameter == run.ParameterRate && f.Rate <= 0:
 		return fmt.Errorf("rate_bytes_per_second must be above 0, got %d", f.Rate)

@@ -118,7 +118,7 @@ func (p Plan) expanded() (plan Plan) {
 			if len(remedy.Fault.On) == 0 {
 				continue
 			}
-		case remedy.Fault.Kind != run.KindHeal:
+		case !remedy.Fault.Kind.Has(run.HealsNetwork):
 			remedy.Fault.On = Side(Victims)
 		}
 		open[remedy.Fault.Kind]--
@@ -158,7 +158,7 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 			complain(i, "for must be above 0, got %v; omit it for a fault that stays", f.For)
 		case !f.Kind.Lasts() && step.Within > 0:
 			complain(i, "%s cannot have both for and within; add a step of kind %s", f.Kind, f.Kind.Remedy())
-		case f.Kind == run.KindUnlistNode && slices.ContainsFunc(f.On, isUnnumbered):
+		case f.Kind.HasOnly(run.UnlistsNodes) && slices.ContainsFunc(f.On, isUnnumbered):
 			complain(i, "only its number names a node after %s; write on: [n2] or the like", f.Kind)
 		case end >= lasts && step.At+step.Within < lasts:
 			complain(i, "the fault ends at %v, but the run lasts only %v; omit lasts, or shorten for", end, lasts)

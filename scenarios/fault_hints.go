@@ -290,7 +290,7 @@ func (f Fault) idleKeys() (keys []string) {
 
 // usualFault returns the kind that most probably precedes a kind which undoes faults, or "".
 func usualFault(remedy run.Kind) run.Kind {
-	if remedy == run.KindRestart { // somebody who writes only that means an orderly one
+	if remedy.HasOnly(run.Boots) { // somebody who writes only that means an orderly one
 		return run.KindTerminate
 	}
 	for _, kind := range run.Kinds() {

@@ -38,7 +38,7 @@ func (f Fault) checkSites() error {
 	switch sites := f.Sites(); {
 	case len(sites) == 0:
 		return errors.New("site is missing; give a file and a line, such as store.go:88")
-	case len(sites) > 1 && f.Kind == run.KindDelay:
+	case len(sites) > 1 && f.Kind.HasOnly(run.DelaysGoroutine):
 		return fmt.Errorf("site must be a single one, got %q; use a step for each", f.Site)
 	}
 	var wrong []error

@@ -12,7 +12,7 @@ import (
 
 // undoesOnly reports whether a kind of step does nothing but take back another.
 func undoesOnly(kind run.Kind) bool {
-	return kind.Ends() || kind == run.KindBringOnline || kind == run.KindRelistNode
+	return kind.Ends() || kind == run.KindBringOnline || kind.HasOnly(run.ListsNodes)
 }
 
 // takesBack reports whether a step undoes an earlier one, if they have a target in common.
@@ -37,7 +37,7 @@ func (f Fault) mayMeet(other Fault) bool {
 
 // covers reports whether a step surely has all targets of an earlier one.
 func (f Fault) covers(earlier Fault) bool {
-	if f.Kind == run.KindHeal || slices.Contains(f.On, Victims) || slices.Contains(f.On, All) {
+	if f.Kind.Has(run.HealsNetwork) || slices.Contains(f.On, Victims) || slices.Contains(f.On, All) {
 		return true
 	}
 	return forAll(earlier.On, func(role Role) bool { return role.isFixed() && slices.Contains(f.On, role) })

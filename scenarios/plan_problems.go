@@ -62,8 +62,8 @@ func (s Scenario) planProblems() []problem {
 				complain(part, "step %d: %w", i+1, mistake)
 			}
 		}
-		mayBackUp := func(kind run.Kind) bool { return kind == run.KindBackUpDisk || !kind.Known() }
-		if step.Fault.Kind == run.KindRestoreDisk && !slices.ContainsFunc(s.Plan[:i].Kinds(), mayBackUp) {
+		mayBackUp := func(kind run.Kind) bool { return kind.Has(run.CopiesData) || !kind.Known() }
+		if step.Fault.Kind.Has(run.RestoresData) && !slices.ContainsFunc(s.Plan[:i].Kinds(), mayBackUp) {
 			complain(".fault.kind", "step %d: %s needs an earlier step of kind %s", i+1, run.KindRestoreDisk,
 				run.KindBackUpDisk)
 		}

@@ -131,7 +131,7 @@ func (p *Planner) Finish(from time.Duration) Plan {
 		case inForce:
 			p.undo(at, kind)
 		case p.Until-at < p.parameters().margin:
-		case kind == run.KindUnlistNode && p.settleUnlisted(at):
+		case kind.HasOnly(run.UnlistsNodes) && p.settleUnlisted(at):
 		case len(p.Roles) == 0:
 			p.inject(at, kind, Any)
 		default:
@@ -156,7 +156,7 @@ func (p *Planner) Finish(from time.Duration) Plan {
 // unlisted returns the node that runs outside the member list, or "".
 func (p *Planner) unlisted() (node Role) {
 	for _, step := range p.Plan {
-		if step.Fault.Kind == run.KindUnlistNode {
+		if step.Fault.Kind.HasOnly(run.UnlistsNodes) {
 			node = step.Fault.On[0]
 		} else if changes(step) {
 			node = ""
@@ -230,16 +230,16 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	case kind == run.KindMajorityRing && p.Nodes < kind.Fault().Nodes:
 		return false // every node would be the neighbour of all others
-	case kind == run.KindTerminate && (at+p.parameters().grace > p.Until || p.hungFor() > 0):
+	case kind.Has(run.Terminates) && (at+p.parameters().grace > p.Until || p.hungFor() > 0):
 		return false // it could not shut down in time
 	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):
 		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
 		return false
-	case (kind == run.KindWipeDisk || kind == run.KindBitRot) && p.Nodes < 3:
+	case kind.Has(run.ErasesData|run.FlipsBits) && p.Nodes < 3:
 		return false // the others would be no majority
-	case (kind == run.KindBitRot || kind == run.KindUnlistNode) && stopped:
+	case (kind.Has(run.FlipsBits) || kind.HasOnly(run.UnlistsNodes)) && stopped:
 		return false // it names its node, which must be running
-	case kind == run.KindStaleResolver && (stopped || p.Nodes < 3):
+	case kind.Has(run.FreezesRecords) && (stopped || p.Nodes < 3):
 		return false // more than one node could move
 	case named && (removes(step) && stopped || endsRemoved):
 		return false // it could be both removed and stopped, and would then be started again
@@ -264,10 +264,10 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false
 	}
 	p.add(step)
-	if kind == run.KindBitRot && p.Intensity > Mild { // a server reads most of its files only when it starts
+	if kind.Has(run.FlipsBits) && p.Intensity > Mild { // a server reads most of its files only when it starts
 		p.add(At(at, Fault{Kind: run.KindKill, On: step.Fault.On, Optional: true}))
 	}
-	if kind == run.KindStaleResolver { // records go stale only if a node moves
+	if kind.Has(run.FreezesRecords) { // records go stale only if a node moves
 		p.add(At(at, Kill(role)))
 		p.add(At(at, Move(Victims)))
 	}
@@ -288,18 +288,18 @@ func (p *Planner) mayEndRemoved(step Step) bool {
 // changes reports whether a step changes who votes, at once or in consequence.
 func changes(s Step) bool {
 	kind := s.Fault.Kind
-	return kind.Family() == run.MembershipFamily || kind.Stays() || kind == run.KindStaleResolver
+	return kind.Family() == run.MembershipFamily || kind.Stays() || kind.Has(run.FreezesRecords)
 }
 
 // undo ends the faults of a kind, and all faults that have the same remedy. It may do nothing while a node is shutting
 // down.
 func (p *Planner) undo(at time.Duration, kind run.Kind) {
 	remedy := Undo(kind)
-	repairs := remedy.Kind == run.KindDiskRepair
+	repairs := remedy.Kind.Has(run.RepairsDisk)
 	restartsToo := repairs && slices.ContainsFunc(p.open, mayExit)
-	waits := restartsToo || remedy.Kind == run.KindRestart || !p.parameters().dense
+	waits := restartsToo || remedy.Kind.HasOnly(run.Boots) || !p.parameters().dense
 	if waits && slices.ContainsFunc(p.Plan, func(s Step) bool {
-		return s.Fault.Kind == run.KindTerminate && at < min(s.At+p.parameters().grace, p.Until)
+		return s.Fault.Kind.Has(run.Terminates) && at < min(s.At+p.parameters().grace, p.Until)
 	}) {
 		return
 	}
@@ -324,12 +324,12 @@ func (p *Planner) slowSyncs(at, delay time.Duration) {
 }
 
 func slowsAllSyncs(s Step) bool {
-	return s.Fault.Kind == run.KindSlowDisk && slices.Contains(s.Fault.On, Others)
+	return s.Fault.Kind.Has(run.SlowsSyncs) && slices.Contains(s.Fault.On, Others)
 }
 
 // hangs returns how long a step makes each sync take, if that is a second or more, and otherwise 0.
 func hangs(s Step) time.Duration {
-	if s.Fault.Kind == run.KindSlowDisk && s.Fault.Delay >= time.Second {
+	if s.Fault.Kind.Has(run.SlowsSyncs) && s.Fault.Delay >= time.Second {
 		return s.Fault.Delay
 	}
 	return 0

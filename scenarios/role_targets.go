@@ -84,7 +84,7 @@ func (c *roster) revertedBy(step Injection) []Injection {
 // keepOthers completes a step that undoes only one fault with the other faults that its kind would undo. A node cannot
 // be half started, listed or drained, so such a step leaves out the machines that another fault holds.
 func (c *roster) keepOthers(step *Injection) {
-	isWhole := step.Kind.Has(run.Boots) || step.Kind == run.KindRightMembers || step.Kind.IsOperation()
+	isWhole := step.Kind.Has(run.Boots) || step.Kind.Has(run.CorrectsMembers) || step.Kind.IsOperation()
 	for _, s := range c.InForce {
 		isExit := s.Number == 0
 		if isExit || step.reverts(s) || !slices.Contains(s.Kind.UndoneBy(), step.Kind) {
@@ -121,9 +121,9 @@ func (c *roster) overlap(injection Injection) error {
 func (c *roster) needed(injection Injection) error {
 	for _, node := range injection.Machines {
 		switch {
-		case injection.Kind == run.KindRelistNode && !c.unlisted(node):
+		case injection.Kind.HasOnly(run.ListsNodes) && !c.unlisted(node):
 			return fmt.Errorf("no %s has taken %s off the member list", run.KindUnlistNode, node)
-		case injection.Kind == run.KindUnlistNode && !slices.Contains(c.members(), node):
+		case injection.Kind.HasOnly(run.UnlistsNodes) && !slices.Contains(c.members(), node):
 			return fmt.Errorf("%s is not on the member list", node)
 		}
 	}
@@ -137,7 +137,7 @@ func (c *roster) needed(injection Injection) error {
 	affected := func(machine string) bool {
 		return slices.ContainsFunc(reverted, func(s Injection) bool { return slices.Contains(s.Machines, machine) })
 	}
-	if injection.Kind == run.KindHeal && len(reverted) == 0 {
+	if injection.Kind.Has(run.HealsNetwork) && len(reverted) == 0 {
 		return errors.New("there is no network fault to heal")
 	}
 	for _, machine := range injection.Machines {
@@ -155,7 +155,7 @@ func (c *roster) undone(injection Injection) []int {
 		if s.Number == 0 {
 			continue // an exit caused by a disk fault, not a step of the plan
 		}
-		if injection.Kind == run.KindHeal || len(without(s.Machines, injection.Machines)) == 0 {
+		if injection.Kind.Has(run.HealsNetwork) || len(without(s.Machines, injection.Machines)) == 0 {
 			numbers = append(numbers, s.Number)
 		}
 	}

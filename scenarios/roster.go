@@ -113,7 +113,7 @@ func (c *roster) members() []string {
 func (c *roster) unlisted(node string) bool {
 	for _, s := range slices.Backward(c.InForce) {
 		if comes, goes := s.Change(); slices.Contains(comes, node) || slices.Contains(goes, node) {
-			return s.Kind == run.KindUnlistNode
+			return s.Kind.HasOnly(run.UnlistsNodes)
 		}
 	}
 	return false
@@ -246,7 +246,7 @@ func (c *roster) outlasts(exit history.Exit) bool {
 // exits returns the exits that have not ended the run, of the members that have not been restarted since.
 func (c *roster) exits() (exits []run.Exit) {
 	for _, s := range c.InForce {
-		if s.Number == 0 && s.Kind == run.KindKill && slices.Contains(c.members(), s.Machines[0]) {
+		if s.Number == 0 && s.Kind.HasOnly(run.Kills) && slices.Contains(c.members(), s.Machines[0]) {
 			exits = append(exits, run.Exit{At: s.Exited, Machine: s.Machines[0]})
 		}
 	}
@@ -291,7 +291,7 @@ func (c *roster) injected(injection Injection) {
 		}
 	}
 	for i, s := range c.InForce {
-		endsExit := s.Number == 0 && s.Kind == run.KindKill && injection.Kind.Has(run.Boots)
+		endsExit := s.Number == 0 && s.Kind.HasOnly(run.Kills) && injection.Kind.Has(run.Boots)
 		if injection.reverts(s) || endsExit {
 			c.InForce[i].Machines = without(s.Machines, injection.Machines)
 		}

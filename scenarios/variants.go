@@ -48,7 +48,7 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 
 // crashesAll reports whether a step crashes all nodes at once.
 func (s Scenario) crashesAll(step Step) bool {
-	return step.Fault.Kind == run.KindCrash &&
+	return step.Fault.Kind.HasOnly(run.CutsPower) &&
 		(slices.Contains(step.Fault.On, Others) || len(step.Fault.On) == s.Cluster.Nodes)
 }
 

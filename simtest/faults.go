@@ -88,7 +88,7 @@ func (w *World) injectAny(fault scenarios.Fault, latest time.Duration) error {
 		return w.injectOnEach(fault, latest)
 	case kind.Has(run.CutsPower) && kind.Has(run.AtCall):
 		return w.crashAtCall(fault)
-	case kind == run.KindUpgrade:
+	case kind.Has(run.ChangesBuild):
 		return errors.New("upgrade needs a program: call Machine.RestartWith")
 	case kind == run.KindZone:
 		return errors.New("a test has no zones: use a partition with the clients on its sides")
@@ -112,7 +112,7 @@ func (w *World) injectOnEach(fault scenarios.Fault, latest time.Duration) error 
 			return fmt.Errorf("%s must name machines with a program, got %q", fault.Kind, role)
 		}
 		one, instead := scenarios.Fault{Kind: fault.Kind, On: scenarios.Side(role)}, (func() error)(nil)
-		if fault.Kind == run.KindMove {
+		if fault.Kind.Has(run.ChangesAddress) {
 			instead = func() error { return m.machine.RestartAt(netip.Addr{}) }
 		} else if !m.awaitWrite(latest) {
 			one.Kind = run.KindCrash
@@ -132,7 +132,7 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 		return fmt.Errorf("%s must name one machine with a program, got %q", fault.Kind, fault.On)
 	}
 	m, order := w.program(string(fault.On[0])).machine, machine.CallFault{Action: machine.CrashBeforeCall}
-	if fault.Kind == run.KindCrashAfterCall {
+	if fault.Kind.Has(run.AfterCall) {
 		order.Action = machine.CrashAfterCall
 	}
 	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
@@ -250,7 +250,7 @@ func (s *stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 	for _, m := range targets {
 		m.reportFailure() // before a crash or restart erases it
 	}
-	if injection.Kind == run.KindDelay {
+	if injection.Kind.HasOnly(run.DelaysGoroutine) {
 		s.single[injection.Number] = true
 	}
 	if s.instead != nil {
@@ -259,7 +259,7 @@ func (s *stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 		_, s.err = s.Stage.Inject(ctx, injection)
 	}
 	for _, m := range targets {
-		if injection.Kind == run.KindTerminate {
+		if injection.Kind.Has(run.Terminates) {
 			m.expected = m.machine.BootNumber()
 		}
 	}

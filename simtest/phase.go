@@ -85,7 +85,7 @@ func (w *World) undo(faults []cases.Fault) {
 				continue
 			}
 			exitedOnDisk := f.Kind.MayCauseExit() && m.hasExited() && (m.hasFailed() || m.isExcused())
-			if (remedy == run.KindRestart || exitedOnDisk) && m.makeWay(f.Kind) {
+			if (remedy.HasOnly(run.Boots) || exitedOnDisk) && m.makeWay(f.Kind) {
 				stopped = append(stopped, m)
 			}
 		}
@@ -94,12 +94,12 @@ func (w *World) undo(faults []cases.Fault) {
 			i, steps = len(steps), append(steps, scenarios.Fault{Kind: remedy})
 		}
 		for _, role := range f.On {
-			if remedy != run.KindHeal && !slices.Contains(steps[i].On, role) {
+			if !remedy.Has(run.HealsNetwork) && !slices.Contains(steps[i].On, role) {
 				steps[i].On = append(steps[i].On, role)
 			}
 		}
 	}
-	steps = slices.DeleteFunc(steps, func(step scenarios.Fault) bool { return step.Kind == run.KindRestart })
+	steps = slices.DeleteFunc(steps, func(step scenarios.Fault) bool { return step.Kind.HasOnly(run.Boots) })
 	if len(stopped) > 0 {
 		steps = append(steps, scenarios.Restart(simtestcore.Roles(namesOf(stopped)...)...))
 	}
@@ -114,7 +114,7 @@ func (m *Machine) makeWay(kind run.Kind) bool {
 	m.world.Helper()
 	if status := m.machine.Status(); status != sim.Running && status != sim.Paused {
 		return true
-	} else if kind != run.KindTerminate || m.expected != m.machine.BootNumber() {
+	} else if !kind.Has(run.Terminates) || m.expected != m.machine.BootNumber() {
 		return false // the test has restarted it
 	}
 	m.world.must(scenarios.Kill(m.role()), "kill "+m.Name()+", which has not shut down", nil)

@@ -14,7 +14,7 @@ import (
 func FaultsByEffect(plan run.Plan) (effective, idle []run.Injection) {
 	hasFault := slices.ContainsFunc(plan.Injections, run.Injection.Harms)
 	for _, s := range plan.Injections {
-		switch loneRestart := !hasFault && s.Kind == run.KindRestart && s.Skipped != ""; {
+		switch loneRestart := !hasFault && s.Kind.HasOnly(run.Boots) && s.Skipped != ""; {
 		case !s.Harms() && !loneRestart:
 		case s.Skipped == "" && s.HadEffect:
 			effective = append(effective, s)

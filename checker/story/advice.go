@@ -290,7 +290,7 @@ func hasLastRollCall(a Adviser) Advice {
 // lasts, so the advice has that field too if muster has made the run longer than the file says.
 func (a Adviser) within(end time.Duration, edit Edit) Advice {
 	restarts := slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool {
-		return s.Kind == run.KindRestart || s.Kind.Has(run.ChangesBuild)
+		return s.Kind.HasOnly(run.Boots) || s.Kind.Has(run.ChangesBuild)
 	})
 	isLiveRegistry := a.Run.Stage == "live" && a.Run.Registry() != ""
 	restartsLikeNacos := restarts && a.Run.Options[run.OptionAsNacos] != ""

@@ -111,7 +111,7 @@ func voterEvents(in Input) (all []event) {
 // wentDown reports whether a fault ended a node's program, or started it again, between two moments.
 func wentDown(in Input, node string, from, to time.Duration) bool {
 	return slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-		return s.HadEffect && from < s.At && s.At <= to && (s.Kind.NeedsBoot() || s.Kind == run.KindRestart) &&
+		return s.HadEffect && from < s.At && s.At <= to && (s.Kind.NeedsBoot() || s.Kind.HasOnly(run.Boots)) &&
 			slices.Contains(s.Machines, node)
 	})
 }
@@ -166,7 +166,7 @@ func faultEvents(in Input) (all []event) {
 			boot := in.Plan.Injections[boots[0]]
 			if both := (claim.Reboot{Run: &in.Run, Step: stated, Boot: asBegun(in.Plan, boot)}); both.Fits() {
 				merged[boots[0]], step = true, stating(both, citeFault(s)+"; "+citeFault(boot))
-				if boot.Kind != run.KindRestart {
+				if !boot.Kind.HasOnly(run.Boots) {
 					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
 				}
 			}
@@ -175,7 +175,7 @@ func faultEvents(in Input) (all []event) {
 		if s.Losses != "" {
 			summary = append(summary, stating(claim.Losses{Step: s}, citeFault(s)))
 		}
-		if s.Kind != run.KindDelay || len(each) == 0 { // otherwise the delay says it all
+		if !s.Kind.HasOnly(run.DelaysGoroutine) || len(each) == 0 { // otherwise the delay says it all
 			h.Sentence = sentence(stated.At, "", append([]clause{step}, summary...)...)
 			all = append(all, h)
 		}

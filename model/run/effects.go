@@ -3,7 +3,8 @@ package run
 import "slices"
 
 // Effects is a set of things that a fault does. Stages inject effects, and checkers, stories and searches ask about
-// them, so a kind that has the effects of another is treated like it everywhere.
+// them. Code names a kind only for what its effects do not say: the shape of a cut, which operation it is, or whether a
+// search draws it.
 type Effects uint64
 
 // The effects. A parameter of the fault says how large each is.

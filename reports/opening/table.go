@@ -148,7 +148,7 @@ func afterName(t *account.Table, r run.Run) string {
 		return "in the end, from " + from
 	case t.Periods > 1 && t.After.To < r.Lasted:
 		return "then, until " + words.Tenths(t.After.To)
-	case t.Remedy == run.KindHeal, t.Remedy == run.KindRestart:
+	case t.Remedy.Has(run.HealsNetwork), t.Remedy.HasOnly(run.Boots):
 		return "after the " + string(t.Remedy)
 	}
 	return "from " + from + " on"

@@ -52,7 +52,7 @@ type Space struct {
 // Kinds returns the kinds that can be drawn for any program.
 func Kinds() []run.Kind {
 	return slices.DeleteFunc(run.Kinds(), func(kind run.Kind) bool {
-		return scenarios.ClassOf(kind) == "" && kind != run.KindPreempt || len(kind.Fault().Needs) > 0 ||
+		return scenarios.ClassOf(kind) == "" && !kind.Has(run.Preempts) || len(kind.Fault().Needs) > 0 ||
 			kind.Stays()
 	})
 }
@@ -153,7 +153,7 @@ func (d *drawing) plan(aim *AimFault) {
 // preempt adds preemption to some phases, or to all if no other kind is allowed. It does not count towards a group's
 // limit.
 func (d *drawing) preempt() {
-	if !slices.Contains(d.Kinds, run.KindPreempt) {
+	if !run.AnyHas(d.Kinds, run.Preempts) {
 		return
 	}
 	var targets []string

@@ -57,7 +57,7 @@ func (r Result) Story() string {
 	var lines []line
 	few := len(r.Delays) <= maxDelays
 	for _, s := range r.Injections {
-		if s.Kind != run.KindDelay || !s.HadEffect || !few { // otherwise the delay says it all
+		if !s.Kind.HasOnly(run.DelaysGoroutine) || !s.HadEffect || !few { // otherwise the delay says it all
 			lines = append(lines, line{s.At, DescribeInjection(s)})
 		}
 		if s.Losses != "" {

@@ -83,7 +83,7 @@ func wronglySkipped(in history.Input, step int) bool {
 		switch {
 		case undoes && earlier.Skipped == "" && earlier.Until == 0:
 			return true
-		case undoes && optional(in, i), s.Kind == run.KindRestart && earlier.Kind.MayCauseExit():
+		case undoes && optional(in, i), s.Kind.HasOnly(run.Boots) && earlier.Kind.MayCauseExit():
 			precaution = true
 		}
 	}

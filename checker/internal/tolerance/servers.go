@@ -77,7 +77,7 @@ func missedRestart(in history.Input) []rule[*model.Operation] {
 				repaired = s.At
 			}
 		}
-		early := func(s run.Injection) bool { return s.Kind == run.KindRestart && repaired <= s.At && s.At <= exit.At }
+		early := func(s run.Injection) bool { return s.Kind.HasOnly(run.Boots) && repaired <= s.At && s.At <= exit.At }
 		if slices.Contains(in.Plan.Exits, exit.Exit) && slices.ContainsFunc(in.Plan.Injections, early) {
 			missed = append(missed, exit.Exit)
 		}

@@ -73,7 +73,7 @@ func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64)
 	}
 	s.Known = b.changed.Spec.KnownFor(s)
 	key := []any{b.baseKey, b.base.Spec.Flags(), s, s.Known.Hash(), seed}
-	cacheable := !slices.Contains(s.Plan.Kinds(), run.KindUpgrade) // the key lacks the program that nodes upgrade to
+	cacheable := !run.AnyHas(s.Plan.Kinds(), run.ChangesBuild) // the key lacks the program that nodes upgrade to
 	if o := (outcome{cached: true}); cacheable && b.cache.read(key, &o) {
 		return &o, nil
 	}
@@ -100,7 +100,7 @@ func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64)
 func (b *builds) unknownDefect(s scenarios.Scenario) (string, error) {
 	names := s.Cluster.Defects()
 	for _, step := range s.Plan {
-		if step.Fault.Kind == run.KindFailpoint {
+		if step.Fault.Kind.Has(run.EnablesDefect) {
 			names = append(names, step.Fault.Failpoint)
 		}
 	}

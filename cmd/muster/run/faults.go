@@ -34,7 +34,7 @@ func supported(kind run.Kind) bool {
 	needs := slices.DeleteFunc(slices.Clone(kind.Fault().Needs), func(need run.Need) bool {
 		return need == run.NeedsNames
 	})
-	return kind == run.KindDelay ||
+	return kind.HasOnly(run.DelaysGoroutine) ||
 		kind.Known() && len(kind.Fault().Required)+len(needs) == 0 && kind.Family() != run.DefectFamily &&
 			kind.Family() != run.MembershipFamily
 }
@@ -84,7 +84,7 @@ func parseFault(text string, machines []machine) (fault, error) {
 	}
 	name, targets, _ := strings.Cut(what, ":")
 	f := fault{at: at, text: what, kind: run.Kind(name)}
-	if f.kind == run.KindPreempt || f.kind == run.KindDelay {
+	if f.kind.Has(run.Preempts) || f.kind.HasOnly(run.DelaysGoroutine) {
 		var parameters string
 		targets, parameters, _ = strings.Cut(targets, ":")
 		if f.measures, err = parseScheduling(f.kind, parameters); err != nil {
@@ -131,7 +131,7 @@ func parseFault(text string, machines []machine) (fault, error) {
 // parseScheduling parses what follows the machines: DURATION:SITE for a delay, and any sites for a preempt.
 func parseScheduling(kind run.Kind, text string) (m scenarios.Parameters, err error) {
 	m.Site = text
-	if kind == run.KindDelay {
+	if kind.HasOnly(run.DelaysGoroutine) {
 		var length string
 		length, m.Site, _ = strings.Cut(text, ":")
 		m.Delay, err = time.ParseDuration(length)

@@ -29,13 +29,13 @@ const stacksShown = 20
 // reportDelays prints the effect of each fault that delays goroutines.
 func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) {
 	for i, f := range faults {
-		if f.kind != run.KindPreempt && f.kind != run.KindDelay {
+		if !f.kind.Has(run.Preempts) && !f.kind.HasOnly(run.DelaysGoroutine) {
 			continue
 		}
 		switch evidence := stage.Evidence(i + 1); {
 		case !evidence.HadEffect:
 			fmt.Fprintf(s.Stderr, "warning: %s at %v had no effect: %s\n", f.text, f.at, evidence.Text)
-		case f.kind == run.KindPreempt && !s.Delays:
+		case f.kind.Has(run.Preempts) && !s.Delays:
 			fmt.Fprintf(s.Stderr, "%s: %s; --delays lists each delay\n", f.text, evidence.Text)
 		default:
 			fmt.Fprintf(s.Stderr, "%s: %s\n", f.text, evidence.Text)

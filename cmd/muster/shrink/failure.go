@@ -118,7 +118,7 @@ func (f Failure) Trial(c candidate, verdict, first verdict.Verdict, recorded []r
 		return t
 	}
 	for _, d := range recorded {
-		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind == run.KindPreempt {
+		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind.Has(run.Preempts) {
 			role := scenarios.Clients
 			if index := slices.Index(f.Run.Nodes(), d.Machine); index >= 0 {
 				role = scenarios.Node(index + 1)

@@ -154,7 +154,7 @@ func sizeOf(s scenarios.Scenario) string {
 		len(s.Load.Scripted) + v.Providers + v.Consumers + v.Operators + v.Rivals + v.Batchers
 	faults, sites := len(s.Load.Silences)+len(s.Load.Outages), 0
 	for _, step := range s.Plan {
-		if step.Fault.Kind == run.KindPreempt {
+		if step.Fault.Kind.Has(run.Preempts) {
 			sites += len(step.Fault.Sites())
 		}
 		if !step.Fault.Kind.Ends() {

@@ -1,5 +1,5 @@
-// Package sweep implements muster sweep and muster worker. It puts jobs on a queue of package muster/sweep, runs them
-// with the runner, and sums up the results.
+// Package sweep implements muster sweep and muster worker. It puts jobs on a queue of package internal/search/sweep,
+// runs them with the runner, and sums up the results.
 package sweep
 
 import (

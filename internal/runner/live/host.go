@@ -102,7 +102,7 @@ type loopback struct {
 
 // ownNodeOnLoopback has the ports of muster's node: HTTP, SDK gRPC, cluster gRPC and Raft. They are not the usual ones,
 // which a Nacos on this host may hold at all addresses.
-var ownNodeOnLoopback = registries.Facts{Name: "nacos", Ports: []int{18848, 19848, 19849, 17848}}
+var ownNodeOnLoopback = registries.Facts{Name: "muster", Ports: []int{18848, 19848, 19849, 17848}}
 
 // ownNetwork returns the first three octets of a random loopback subnet, so that no other program takes a node's ports
 // while it restarts.

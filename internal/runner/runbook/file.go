@@ -203,13 +203,13 @@ func needsPeer(kind run.Kind) bool {
 // unsupported returns why commands cannot inject a kind, or "".
 func unsupported(kind run.Kind) string {
 	switch fault := kind.Fault(); {
-	case kind == run.KindUpgrade, kind == run.KindReset:
+	case kind.Has(run.ChangesBuild | run.ResetsConnections):
 		return ""
 	case fault.Family == run.SchedulingFamily || fault.Family == run.DefectFamily || kind.Has(run.AtCall):
 		return "it happens inside the program"
 	case kind.IsOperation():
 		return "muster performs operations only on a cluster that it has started"
-	case fault.Family == run.MembershipFamily || kind == run.KindMove:
+	case fault.Family == run.MembershipFamily || kind.Has(run.ChangesAddress):
 		return "the clients know only the addresses in --target"
 	case fault.Stays() || !kind.Lasts() && !kind.Ends():
 		return "it cannot be undone"

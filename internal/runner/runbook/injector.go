@@ -50,7 +50,7 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 	ends := func(a *action) bool {
 		isKept := slices.ContainsFunc(injection.Kept, func(k scenarios.Injection) bool { return k.Number == a.number })
 		return !isKept && slices.Contains(injection.Kind.Undoes(), a.kind) &&
-			(injection.Kind == run.KindHeal || slices.Contains(injection.Machines, a.run.Machine))
+			(injection.Kind.Has(run.HealsNetwork) || slices.Contains(injection.Machines, a.run.Machine))
 	}
 	if onlyUndoes(injection.Kind) {
 		return in.undo(ends)
@@ -87,7 +87,7 @@ func (in *Injector) handOver(step scenarios.Injection) {
 		if !slices.Contains(step.Undone, a.number) {
 			continue
 		}
-		isHeld := step.Kind != run.KindHeal && !slices.Contains(step.Machines, a.run.Machine)
+		isHeld := !step.Kind.Has(run.HealsNetwork) && !slices.Contains(step.Machines, a.run.Machine)
 		for _, kept := range step.Kept {
 			wouldEnd := func(other *action) bool {
 				isOnNode := other.number == kept.Number && other.run.Machine == a.run.Machine

@@ -19,7 +19,8 @@ import (
 
 // applyToMachine does to one target what a fault declares. The faults of a disk accumulate until a repair.
 func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machine) error {
-	fault, name := now.injection, m.Name()
+	fault := now.injection
+	name := m.Name()
 	kept := fault.KeptOn(name)
 	diskFaults := m.Disk().Faults()
 	switch fault.Kind.Effects() {

@@ -112,7 +112,8 @@ func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
 		}
 	}
 	s.resetLinks(s.changed...)
-	s.cutting, s.changed = nil, nil
+	s.cutting = nil
+	s.changed = nil
 	return nil
 }
 

@@ -1,4 +1,3 @@
-// Package stage holds what the simulated and the live stage share: the command line and settings of nodes, the
-// versions of a run, faults of clocks, and the events of third-party registries.
-// It must not import a stage.
+// Package stage holds what the simulated and the live stage share: the settings and the command line of a node, the
+// effects of faults on clocks and links, and the events of third-party registries. It must not import a stage.
 package stage

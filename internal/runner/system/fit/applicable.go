@@ -114,4 +114,4 @@ func Skips(d system.Description, scenario scenarios.Scenario) string {
 }
 
 // Upgrades reports whether a scenario upgrades nodes to another build.
-func Upgrades(s scenarios.Scenario) bool { return slices.Contains(s.Plan.Kinds(), run.KindUpgrade) }
+func Upgrades(s scenarios.Scenario) bool { return run.AnyHas(s.Plan.Kinds(), run.ChangesBuild) }

@@ -43,7 +43,7 @@ func postponement(plan scenarios.Plan) (total time.Duration) {
 // length before [ToContract], whose extension counts towards that time unless the scenario ends with a roll call.
 func WithRestarts(scenario scenarios.Scenario, planned, extra time.Duration) scenarios.Scenario {
 	load, kinds := &scenario.Load, scenario.Plan.Kinds()
-	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || slices.Contains(kinds, run.KindUpgrade) {
+	if scenario.Draw != nil || slices.Contains(kinds, run.KindRestart) || run.AnyHas(kinds, run.ChangesBuild) {
 		if load.Stop > 0 {
 			load.Stop += extra
 		}

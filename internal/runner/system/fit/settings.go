@@ -133,7 +133,7 @@ func notImitated(d system.Description, scenario scenarios.Scenario, key string) 
 		}
 	}
 	advice := "run: "
-	if slices.ContainsFunc(scenario.Plan, func(step scenarios.Step) bool { return step.Fault.Kind == run.KindCrash }) {
+	if slices.ContainsFunc(scenario.Plan.Kinds(), func(kind run.Kind) bool { return kind.HasOnly(run.CutsPower) }) {
 		advice = "replace crash by kill, and run: "
 	}
 	return "muster's node does not imitate it; to try it, " + advice + run.CommandLine(command...)

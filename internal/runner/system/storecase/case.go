@@ -151,7 +151,7 @@ func AllowFaults(s *scenarios.Scenario, random *rand.Rand, more ...run.Kind) {
 		voters--
 	}
 	if voters < 3 { // a damaged node may refuse to start, so the others must be a majority
-		kinds = slices.DeleteFunc(kinds, func(kind run.Kind) bool { return kind == run.KindBitRot })
+		kinds = slices.DeleteFunc(kinds, func(kind run.Kind) bool { return kind.Has(run.FlipsBits) })
 	}
 	s.Draw = &scenarios.Draw{Kinds: kinds}
 	// Later writes hide some bugs, and expose others.
