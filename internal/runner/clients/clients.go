@@ -180,7 +180,7 @@ func (p Program) Explain(err error) error {
 	top := strings.TrimSuffix(p.Folder, workload)
 	var pairs []string
 	for _, link := range slices.Sorted(maps.Keys(p.links)) {
-		for _, before := range []string{top, "../", ""} {
+		for _, before := range []string{top, "../../", ""} {
 			pairs = append(pairs, before+link+"/", p.links[link]+"/")
 		}
 	}
