@@ -484,8 +484,8 @@ func TestTolerancesOfSystems(t *testing.T) {
 		"Consul":         {live("consul", "1.21.0"), []Tolerance{NeedsMajority, SlowFailover}},
 		"NATS": {live("nats", "2.12.1"),
 			[]Tolerance{WallClock, NeedsMajority, SlowFailover, StaleRoute, FailedDiskCall}},
-		"a NATS hunt": {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
-		"Eureka":      {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
+		"NATS store": {run.Run{Options: options{"server": "nats-server v2.15.3"}}, []Tolerance{FailedDiskCall}},
+		"Eureka":     {live("eureka", "1"), []Tolerance{UnreplicatedWrite, MemoryOnly, LateHeartbeat, WallClock}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.ElementsMatch(t, c.want, presumedTolerances(c.run))

@@ -96,7 +96,7 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	if stage == StageLive {
 		command = "live"
 	}
-	if scenario.Command != "" {
+	if scenario.Command == "simulate" || scenario.Command == "live" { // a stored scenario may name one that is gone
 		command = scenario.Command
 	}
 	words := []string{"muster", command}

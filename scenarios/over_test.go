@@ -15,6 +15,9 @@ func TestOver(t *testing.T) {
 	killed, err := Find("leader-killed")
 	require.NoError(t, err)
 	require.NotContains(t, ReplayCommand(StageSimulated, killed, 7), "--protocol")
+	stored := killed
+	stored.Command = "find"
+	require.Contains(t, ReplayCommand(StageSimulated, stored, 7), "muster simulate ")
 
 	over := killed.Over(model.GRPC)
 	require.NoError(t, over.Validate())

@@ -135,8 +135,8 @@ func TestCutsAreHalfOpenOnlyOnRequest(t *testing.T) {
 func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 	const until = 45 * time.Second
 	allowed := func(kind run.Kind) bool {
-		hunted := slices.Contains([]run.Family{run.MachineFamily, run.DiskFamily}, kind.Family()) || kind.Cuts()
-		return hunted && ClassOf(kind) != incident
+		isOfStores := slices.Contains([]run.Family{run.MachineFamily, run.DiskFamily}, kind.Family()) || kind.Cuts()
+		return isOfStores && ClassOf(kind) != incident
 	}
 	for seed := range uint64(300) {
 		s := small()

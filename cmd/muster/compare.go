@@ -13,8 +13,9 @@ func newCompareCommand() *cobra.Command {
 	var c compare.Comparison
 	var write string
 	command := &cobra.Command{
-		Use:   "compare BASE CHANGED",
-		Short: "Check whether verdicts or measurements got worse, or where two runs diverge",
+		Use:         "compare BASE CHANGED",
+		Short:       "Check whether verdicts or measurements got worse, or where two runs diverge",
+		Annotations: simulating,
 		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The result is worse, no worse
 or undecided. Each regression gets a sentence, worst harm to clients first. Except on a terminal, it prints Markdown.
 

@@ -95,7 +95,8 @@ func newExploreCommand() *cobra.Command {
 	flags := command.Flags()
 	flags.DurationVar(&s.Limit, "for", 10*time.Minute, "how long to search at most")
 	countFlag(command, &s.Runs, "runs", "", 0, "stop after this many runs, including those of earlier commands")
-	countFlag(command, &s.Patience, "patience", "", 400, "stop after this many runs in a row show no new behaviour")
+	countFlag(command, &s.Patience, "patience", "", 400,
+		"stop after this many runs in a row show no new behaviour, except for a known bug")
 	countFlag(command, &s.StopAfter, "stop-after", "", 1, "stop after this many kinds of failure")
 	jobsFlag(command, &s.Jobs)
 	seedFlag(command, &seed, 1, "the seed of the search; with --queue, a random one is the default")

@@ -12,5 +12,9 @@ var simulating = map[string]string{"simulates": "true"}
 func simulates(arguments []string) bool {
 	help := slices.Contains(arguments, "--help") || slices.Contains(arguments, "-h")
 	command, _, err := newRoot().Find(arguments)
-	return err == nil && maps.Equal(command.Annotations, simulating) && !help
+	if err != nil || help {
+		return false
+	}
+	onlyReads := command.Name() == "compare" && !slices.Contains(arguments, "--full-trace")
+	return maps.Equal(command.Annotations, simulating) && !onlyReads
 }

@@ -8,11 +8,11 @@ import (
 
 func TestFastEngineOnlyWhereItHelps(t *testing.T) {
 	for _, arguments := range [][]string{
-		nil, {"run", "-h"}, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"},
+		nil, {"run", "-h"}, {"scenarios"}, {"help", "simulate"}, {"simulate", "--help"}, {"compare", "a", "b"},
 	} {
 		require.False(t, simulates(arguments), arguments)
 	}
-	for _, arguments := range [][]string{{"simulate"}, {"explore"}, {"replay", "a"}} {
+	for _, arguments := range [][]string{{"simulate"}, {"explore"}, {"replay", "a"}, {"compare", "--full-trace"}} {
 		require.True(t, simulates(arguments), arguments)
 	}
 }

@@ -29,7 +29,7 @@ or was interrupted.`,
 		Example: `  muster test ./...                                  # all tests, with four seeds
   muster test --preempt ./...                        # look for races
   muster test --preempt --max-delay 50ms ./...       # also for tests that assume a fast machine
-  muster test --preempt --for 1m -run TestClose      # hunt one flaky test`,
+  muster test --preempt --for 1m -run TestClose      # make one flaky test fail`,
 		Annotations: simulating,
 		PreRunE:     func(command *cobra.Command, _ []string) error { return prepareTest(command, &c) },
 		RunE: func(command *cobra.Command, arguments []string) error {

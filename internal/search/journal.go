@@ -78,7 +78,34 @@ func recoverJournal[C, E any](path, build string, c *Corpus[C, E]) error {
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	line, err := json.Marshal(header[C]{journalFormat, build, c.Inherited})
+	return startJournal(path, build, c.Inherited)
+}
+
+// Merge moves the cases of the corpus in the folder from, if there is one, to the corpus in the folder to. The next
+// search there runs the cases of both first.
+func Merge[C, E any](domain Domain[C, E], to, from string) error {
+	if _, err := os.Stat(filepath.Join(from, JournalFile)); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	const noBuild = "merged"
+	var cases []C
+	for _, folder := range []string{to, from} {
+		s := New(domain)
+		if err := s.Open(folder, noBuild); err != nil {
+			return err
+		}
+		defer s.Close()
+		cases = append(cases, s.Inherited...)
+	}
+	if err := startJournal(filepath.Join(to, JournalFile), noBuild, cases); err != nil {
+		return err
+	}
+	return os.Remove(filepath.Join(from, JournalFile))
+}
+
+// startJournal replaces the journal at path by one without rounds.
+func startJournal[C any](path, build string, inherited []C) error {
+	line, err := json.Marshal(header[C]{journalFormat, build, inherited})
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,7 @@ func (f Folder) ReadRun() (Run, error) {
 	if err := f.ReadJSON(RunFile, &r); err != nil {
 		return r, err
 	}
+	r.Replay = r.upgradedReplay(f)
 	return r, f.CheckFormat(RunFile, r.Format, Format)
 }
 

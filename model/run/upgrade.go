@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/words"
 )
 
 // This file has all that muster knows about the recordings of earlier releases. It derives the fields that they lack,
@@ -35,6 +36,38 @@ func sidesIn(text string, machines []string) (sides [][]string) {
 		sides = append(sides, slices.DeleteFunc(strings.Fields(side), isOtherWord))
 	}
 	return sides
+}
+
+// findCommand matches the Run.Replay of muster find. Its groups are what to run, and the flags.
+var findCommand = regexp.MustCompile(`^muster find ('.*?'|\S+)( --seed .*)$`)
+
+// buildFlag matches the flag with which that command chose a build. One of its groups is the release.
+var buildFlag = regexp.MustCompile(` --(fixed)| --release (\S+)`)
+
+// upgradedReplay returns a command of today that repeats the run in a folder.
+func (r Run) upgradedReplay(folder Folder) string {
+	found := findCommand.FindStringSubmatch(r.Replay)
+	if found == nil {
+		return r.Replay
+	}
+	name, flags := found[1], found[2]
+	command := "simulate"
+	var release string
+	switch {
+	case strings.Contains(flags, " --seeds 1"): // the bug of a client library
+		command = "explore"
+		flags = strings.Replace(flags, " --seeds 1", " --runs 1", 1)
+	case name != r.Scenario || strings.HasSuffix(name, words.ShrunkSuffix): // only a run folder has the scenario
+		return CommandLine("muster", "replay", string(folder))
+	case slices.Contains([]string{"etcd", "nats", "consul"}, name):
+		name += "-store"
+		release = r.Options[OptionServerVersion] // the default has changed
+	}
+	if build := buildFlag.FindStringSubmatch(flags); build != nil {
+		release = build[1] + build[2]
+		flags = strings.Replace(flags, build[0], "", 1)
+	}
+	return "muster " + command + " --registry " + strings.TrimSuffix(name+"@"+release, "@") + flags
 }
 
 // exitSentence matches the Run.Interrupted of a program's exit in a run without Run.End.

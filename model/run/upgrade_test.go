@@ -63,3 +63,25 @@ func TestClosingOfOlderRuns(t *testing.T) {
 	require.EqualValues(t, 3, upgraded.ClosingBegan)
 	require.Equal(t, upgraded, upgraded.Upgraded(model.History{}), "a complete run stays as it is")
 }
+
+func TestReplayOfOlderRuns(t *testing.T) {
+	folder := Folder(t.TempDir())
+	again := CommandLine("replay", string(folder))
+	for _, c := range []struct{ scenario, stored, want string }{
+		{"calm", "simulate calm --seed 4", "simulate calm --seed 4"},
+		{"nats-7564", "find nats-7564 --seed 4", "simulate --registry nats-7564 --seed 4"},
+		{"nats-7564", "find nats-7564 --seed 4 --fixed", "simulate --registry nats-7564@fixed --seed 4"},
+		{"etcd", "find etcd --seed 4 --release v3.5.7", "simulate --registry etcd-store@v3.5.7 --seed 4"},
+		{"etcd", "find etcd --seed 4", "simulate --registry etcd-store@v3.7.4 --seed 4"},
+		{"", "find kitex#11 --seed 4 --seeds 1 --fixed", "explore --registry kitex#11@fixed --seed 4 --runs 1"},
+		{"raft", "find 'my runs/run3-seed4' --seed 4", again},
+		{"raft-shrunk", "find raft-shrunk --seed 4", again},
+	} {
+		stored := Run{Format: Format, Scenario: c.scenario, Replay: "muster " + c.stored}
+		stored.Options = map[string]string{OptionServerVersion: "v3.7.4"}
+		require.NoError(t, folder.WriteJSON(RunFile, stored))
+		r, err := folder.ReadRun()
+		require.NoError(t, err)
+		require.Equal(t, "muster "+c.want, r.Replay)
+	}
+}

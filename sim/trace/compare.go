@@ -191,8 +191,8 @@ func (d *Difference) Explain(left, right string) string {
 	}
 	if d.Left == nil && d.Right == nil {
 		fmt.Fprintf(&s,
-			"All written records are identical, but the hashes over all records differ: %s and %s.\n%s",
-			d.LeftHash, d.RightHash, writeFull)
+			"All written records are identical, but the hashes over all records differ: %s and %s.\n",
+			d.LeftHash, d.RightHash)
 		return s.String()
 	}
 	fmt.Fprintf(&s, "Then, %v after the world began, they diverge at record %d.\n", d.At, d.Index)
@@ -210,16 +210,22 @@ func (d *Difference) Explain(left, right string) string {
 		s.WriteString("  " + words.OneLine(each.record.table(highlight(each.record, each.other))) + "\n")
 		lines(&s, each.after)
 	}
-	if d.Left != nil && d.Right != nil && d.LeftIndex != d.RightIndex {
-		fmt.Fprintf(&s, "These are record %d of %s and %d of %s, so something else happened before.\n%s",
-			d.LeftIndex, left, d.RightIndex, right, writeFull)
+	if d.BeganEarlier() {
+		fmt.Fprintf(&s, "These are record %d of %s and %d of %s, so something else happened before.\n",
+			d.LeftIndex, left, d.RightIndex, right)
 	} else if fields := d.Fields(); len(fields) > 0 {
 		fmt.Fprintf(&s, "The two records differ in: %s.\n", strings.Join(fields, ", "))
 	}
 	return s.String()
 }
 
-const writeFull = "To see the first difference, add --full-trace.\n"
+// BeganEarlier reports whether the runs are known to diverge first in a record that was not written.
+func (d *Difference) BeganEarlier() bool {
+	if d.Left == nil || d.Right == nil {
+		return d.Left == nil && d.Right == nil
+	}
+	return d.LeftIndex != d.RightIndex
+}
 
 func lines(s *strings.Builder, records []Record) {
 	for _, r := range records {

@@ -185,7 +185,7 @@ The two records differ in: time, content.
 
 	// A side that has ended, a difference below the level, and one just before.
 	require.Contains(t, compare(trace.Full, some()[:4]).Explain("one", "two"), "two:\n  has ended\n")
-	require.Contains(t, compare(trace.Normal, other).Explain("one", "two"), "add --full-trace")
+	require.True(t, compare(trace.Normal, other).BeganEarlier())
 	fewer := append(some()[:1:1], some()[2:]...)
 	require.Contains(t, compare(trace.Normal, fewer).Explain("one", "two"),
 		"These are record 2 of one and 1 of two, so something else happened before.")

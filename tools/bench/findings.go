@@ -42,7 +42,8 @@ func knownBugs() (all []knownBug) {
 		all = append(all, bug)
 	}
 	for _, b := range discovery.All() {
-		all = append(all, knownBug{b.Name, b.Shows, [][]string{{"explore", "--registry", b.Name + fixed, "--runs"}}})
+		control := []string{"explore", "--registry", b.Name + fixed, "--for", "24h", "--runs"} // every seed must run
+		all = append(all, knownBug{b.Name, b.Shows, [][]string{control}})
 	}
 	return all
 }

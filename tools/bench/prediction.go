@@ -65,16 +65,15 @@ func readSides(paths []string) (map[string]sides, error) {
 
 func readJudged(folder run.Folder) (judged, error) {
 	r := judged{verdicts: map[verdict.Property]verdict.Outcome{}, seconds: map[verdict.Property]float64{}}
-	verdicts, err := checker.ReadVerdicts(folder)
+	read, err := checker.ReadJudged(folder)
 	if err != nil {
 		return r, err
 	}
-	for _, v := range verdicts {
+	for _, v := range read.Verdicts {
 		r.verdicts[v.Property] = v.Outcome
 	}
-	figures, err := checker.ReadFigures(folder)
-	for _, impact := range figures.Impacts {
+	for _, impact := range read.Figures.Impacts {
 		r.seconds[impact.Name] = impact.Value / 1000
 	}
-	return r, err
+	return r, nil
 }

@@ -37,7 +37,7 @@ func (d *detector) guidance(ctx context.Context, changes []change) error {
 	return nil
 }
 
-// guidanceRow counts the finds of each kind of search. For the median time, a search that gave up counts as infinite.
+// guidanceRow counts what each kind of search has found. For the median time, one that gave up counts as infinite.
 func (d *detector) guidanceRow(name string, kinds ...[]result) string {
 	cells := []any{name}
 	for _, results := range kinds {

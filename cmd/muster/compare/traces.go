@@ -73,6 +73,10 @@ func (c Comparison) addTraces(ctx context.Context, result *reports.Comparison, b
 			"The traces are identical, except for the arguments that programs were started with.")
 	default:
 		explained := strings.TrimSuffix(d.Explain("base", "changed"), "\n")
+		canRepeat := !c.FullTrace && !isTraceFile(base) && !isTraceFile(changed)
+		if canRepeat && d.BeganEarlier() {
+			explained += "\nTo see the first difference, add --full-trace."
+		}
 		shown := regression.Difference{At: d.At, Records: strings.Split(explained, "\n")}
 		shown.Kind = "the traces differ"
 		shown.Where = "at " + words.Seconds(d.At)

@@ -100,5 +100,8 @@ func describeSeeds(t control.Tally) string {
 	if t.Passed == t.Runs() {
 		return seeds + " passed."
 	}
-	return fmt.Sprintf("with %s: %s.", seeds, t)
+	if t.Same+t.Otherwise > 0 {
+		return fmt.Sprintf("the control fails too, with %s: %s.", seeds, t)
+	}
+	return fmt.Sprintf("the control is undecided, with %s: %s.", seeds, t)
 }

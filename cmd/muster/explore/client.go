@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,8 @@ import (
 const (
 	// clientSeeds is how many seeds a search for a client's bug tries, unless Runs is set.
 	clientSeeds = 500
+	// A test that is stopped reports nothing, so seeds run in batches, which grow from minBatch to maxBatch.
+	minBatch, maxBatch = 4, 64
 	// shrinkLimit limits the time for shrinking its failure.
 	shrinkLimit = time.Minute
 )
@@ -35,20 +38,30 @@ func (s Search) RunInClient(ctx context.Context, bug discovery.Bug, release stri
 	if err := test.Build(ctx, s.Stderr); err != nil {
 		return err
 	}
+	return s.searchClient(ctx, test)
+}
+
+// searchClient runs the seeds of a test that is built, and reports what it found.
+func (s Search) searchClient(ctx context.Context, test discovery.Test) error {
+	bug := test.Bug
 	limited, cancel := context.WithTimeout(ctx, s.Limit)
 	defer cancel()
 	seeds := cmp.Or(s.Runs, clientSeeds)
 	why := "the number of runs was reached (--runs)"
 	var failures []string
-	for done := 0; done < seeds; {
-		failed, err := test.FirstFailure(limited, s.seed()+uint64(done), seeds-done)
-		if ctx.Err() == nil && limited.Err() != nil {
+	done := 0
+	for done < seeds {
+		batch := min(seeds-done, max(done, minBatch), maxBatch)
+		failed, err := test.FirstFailure(limited, s.seed()+uint64(done), batch)
+		if ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) {
 			why = s.timeIsUp()
+			break
 		} else if err != nil {
 			return err
 		}
 		if failed == nil {
-			break
+			done += batch
+			continue
 		}
 		done = int(failed.Run.Seed-s.seed()) + 1
 		showsBug := slices.ContainsFunc(failed.Verdicts, bug.Shows)
@@ -58,7 +71,7 @@ func (s Search) RunInClient(ctx context.Context, bug discovery.Bug, release stri
 				return err
 			}
 		}
-		if showsBug && release == "" {
+		if showsBug && test.Release == "" {
 			notes = append(notes, s.clientControlNote(ctx, test, done))
 		}
 		if err := reports.WriteRun(ctx, failed.Folder); err != nil {
@@ -71,12 +84,16 @@ func (s Search) RunInClient(ctx context.Context, bug discovery.Bug, release stri
 			break
 		}
 	}
-	fmt.Fprintf(s.Stdout, "The search of %s ended: %s.\n", test, why)
+	fmt.Fprint(s.Stdout,
+		words.Paragraph(fmt.Sprintf("The search of %s ended after %s: %s.", test, words.Counted(done, "run"), why)))
 	for _, screen := range failures {
 		fmt.Fprint(s.Stdout, "\n", screen)
 	}
 	if len(failures) > 0 {
 		return exit.With(exit.Unexpected, nil)
+	}
+	if done == 0 {
+		return errors.New("no run has finished; allow more time with --for")
 	}
 	return nil
 }
@@ -93,7 +110,7 @@ func (s Search) clientControlNote(ctx context.Context, test discovery.Test, seed
 	case err != nil:
 		return "There is no control: " + words.Elided(err.Error(), maxQuote)
 	case failed != nil:
-		return fmt.Sprintf("On %s, seed %d fails too: %s", test, failed.Run.Seed, failed.Folder)
+		return fmt.Sprintf("On %s, the control fails too, with seed %d: %s", test, failed.Run.Seed, failed.Folder)
 	}
 	return fmt.Sprintf("On %s, %s", test, describeSeeds(control.Tally{Passed: seeds}))
 }

@@ -24,7 +24,7 @@ const (
 // control. found is the result of the failing run.
 func (r *report) controlNote(ctx context.Context, finding explore.Finding, found runner.Result) (note string) {
 	var err error
-	log := io.Discard // a long build would fill the lines that the find needs
+	log := io.Discard // a long build would fill the lines that the failure needs
 	if r.Verbose || r.status.Overwrites() {
 		log = r.Stderr
 	}
@@ -66,7 +66,7 @@ func (r *report) compareWithControl(ctx context.Context, finding explore.Finding
 		return fmt.Sprintf("There is no control: %s does not accept the flag %s.", r.control.Name, flag), err
 	}
 	if r.control.IsLastCommit {
-		if r.status.Overwrites() { // otherwise the line would take the room of the find
+		if r.status.Overwrites() { // otherwise the line would take the room of the failure
 			r.status.Show("a run failed; trying more seeds with and without your edits …")
 			defer r.status.Clear()
 		}

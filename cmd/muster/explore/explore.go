@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -104,6 +105,11 @@ func (s Search) Run(ctx context.Context) (err error) {
 		}
 	}
 	folder := s.folder()
+	for _, former := range s.formerFolders() {
+		if err := explore.Merge(folder, former); err != nil {
+			return err
+		}
+	}
 	search, err := explore.Open(ctx, folder, s.probed, options)
 	if err != nil {
 		return err
@@ -141,7 +147,15 @@ func (s Search) checkLimit() error {
 	return nil
 }
 
-// name returns the name of the search's folder. Searches with one name draw from the same cases.
+// folder returns the search's folder. The runs of a known bug have consecutive seeds, so each first seed has its own.
+func (s Search) folder() string {
+	if s.bug.IsBug() && s.seed() != 1 {
+		return filepath.Join(s.Out, runs.Name(s.name(), fmt.Sprint("from", s.seed())))
+	}
+	return filepath.Join(s.Out, s.name())
+}
+
+// name returns the name of the search. Searches with one name draw from the same cases.
 func (s Search) name() string {
 	words := []string{"explore", runs.Word(s.Spec.Finding), s.Spec.Slug()}
 	if s.Spec.KnownTriggers {
@@ -212,16 +226,27 @@ func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *repo
 		err = r.saveReach(ctx, p)
 	}
 	r.showFailures()
-	hasJudged := judgedClients(p) || p.Held[s.bug.Property] > 0
 	switch {
 	case slices.ContainsFunc(p.Findings, func(f explore.Finding) bool { return f.Failure.Property != "" }):
 		return exit.With(exit.Unexpected, err)
 	case len(p.Findings) > 0:
 		return exit.With(exit.Failed, err)
-	case err == nil && s.goal == nil && !hasJudged:
-		return errors.New("no run could judge what clients saw; allow more time, or see why with muster simulate calm")
+	case err == nil && s.goal == nil:
+		return s.checkJudged(p)
 	}
 	return err
+}
+
+// checkJudged returns an error if the runs of a search without failures show nothing.
+func (s Search) checkJudged(p explore.Progress) error {
+	switch {
+	case s.bug.IsBug() && p.Held[s.bug.Property] == 0:
+		return fmt.Errorf("no run with an effective fault could judge the property %s, which %s violates; "+
+			"allow more runs or more time", s.bug.Property, s.bug.Name)
+	case !s.bug.IsBug() && !judgedClients(p):
+		return errors.New("no run could judge what clients saw; allow more time, or see why with muster simulate calm")
+	}
+	return nil
 }
 
 func (s Search) timeIsUp() string {
@@ -241,7 +266,7 @@ func (s Search) enough(p explore.Progress) string {
 		return fmt.Sprintf("a run failed (--stop-after %d looks for another kind of failure)", sought+1)
 	case s.goal != nil && s.goal.In(p.Coverage.Reached):
 		return "a run reached the line (--reach)"
-	case p.Quiet >= s.Patience:
+	case p.Quiet >= s.Patience && !s.bug.IsBug(): // all runs of a bug are alike, until it shows
 		return fmt.Sprintf("no run after run %d reached anything new (--patience)", p.Runs-p.Quiet)
 	case s.Runs > 0 && p.Runs >= s.Runs:
 		return "the number of runs was reached (--runs)"

@@ -1,13 +1,14 @@
 package explore
 
 import (
-	"os"
-	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/cmd/muster/explore/discovery"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/system/source"
 	"muster/internal/search/control"
@@ -77,20 +78,59 @@ func TestOnlyItsSymptomEndsTheSearchForABug(t *testing.T) {
 	require.Contains(t, s.enough(p), "a run failed")
 }
 
+func TestPatienceDoesNotEndTheSearchForABug(t *testing.T) {
+	s := Search{Patience: 10, StopAfter: 1, Runs: 50, bug: findings.All()[0]}
+	require.Empty(t, s.enough(explore.Progress{Runs: 49, Quiet: 48}))
+}
+
+func TestOnlyItsPropertyPassesTheSearchForABug(t *testing.T) {
+	s := Search{bug: findings.Finding{Property: verdict.Durable}}
+	require.Error(t, s.checkJudged(explore.Progress{Runs: 3, Idle: 3}))
+	require.Error(t, s.checkJudged(explore.Progress{Held: map[verdict.Property]int{verdict.Kept: 1}}))
+	require.NoError(t, s.checkJudged(explore.Progress{Held: map[verdict.Property]int{verdict.Durable: 1}}))
+}
+
+func TestEachFirstSeedOfABugHasItsOwnCorpus(t *testing.T) {
+	s := Search{bug: findings.All()[0]}
+	usual := s.folder()
+	s.Seed = new(uint64(1))
+	require.Equal(t, usual, s.folder())
+	s.Seed = new(uint64(4))
+	require.Equal(t, usual+"-from4", s.folder())
+}
+
+func TestAControlSaysWhetherItFails(t *testing.T) {
+	for want, tally := range map[string]control.Tally{
+		"^the same 2 seeds passed":                 {Passed: 2},
+		"fails too.*1 failed in the same way":      {Same: 1, Passed: 1},
+		"fails too.*1 in another way":              {Otherwise: 1},
+		"is undecided, with the same.*1 undecided": {Undecided: 1, Passed: 1},
+	} {
+		require.Regexp(t, want, describeSeeds(tally))
+	}
+}
+
+func TestASearchOfAClientWithoutARunIsUndecided(t *testing.T) {
+	var out strings.Builder
+	err := Search{Stdout: &out}.searchClient(t.Context(), discovery.Test{Bug: discovery.All()[0]})
+	require.Equal(t, exit.Failed, exit.Code(err))
+	require.Regexp(t, `after 0 runs: the time limit`, out.String())
+}
+
 func TestASearchKeepsTheCorpusOfAnEarlierRelease(t *testing.T) {
-	for registry, former := range map[string]string{
-		"etcd@3.6.16": "explore-hunt-etcd-3.6.16", "etcd-store@3.6.16": "explore-hunt-etcd-v3.6.16",
-		"etcd-store": "explore-hunt-etcd", "raft": "explore-hunt-raft",
+	for registry, formers := range map[string][]string{
+		"etcd":              {"explore-hunt-etcd", "explore-hunt-etcd-3.6.18"},
+		"etcd-store":        {"explore-hunt-etcd", "explore-hunt-etcd-3.6.18"},
+		"etcd-store@v3.7.4": {"explore-hunt-etcd"},
+		"etcd@3.6.16":       {"explore-hunt-etcd-3.6.16"},
+		"etcd-store@3.6.16": {"explore-hunt-etcd-v3.6.16"},
+		"raft":              {"explore-hunt-raft"},
 	} {
 		var given source.Spec
 		given.Select(registry)
 		resolved, err := given.Resolve()
 		require.NoError(t, err)
-		s := Search{Spec: resolved.Spec, Out: t.TempDir()}
-		for _, folder := range []string{filepath.Join(s.Out, former), s.folder()} {
-			require.NoError(t, os.Mkdir(folder, 0o755))
-			require.NoError(t, os.WriteFile(filepath.Join(folder, explore.JournalFile), nil, 0o644))
-			require.Equal(t, folder, s.folder(), registry)
-		}
+		require.Subset(t, Search{Spec: resolved.Spec}.formerFolders(), formers, registry)
 	}
+	require.NotContains(t, Search{}.formerFolders(), Search{}.folder())
 }

@@ -58,7 +58,7 @@ type savedFailure struct {
 	details, title, bugs, note string
 }
 
-// maxLines limits the output of a search that ends with one find within ten minutes.
+// maxLines limits the output of a search that ends with one failure within ten minutes.
 const maxLines = 25
 
 // Without a terminal, progress takes two lines in the first ten minutes.
@@ -245,7 +245,7 @@ func (r *report) conclude(p explore.Progress, why string) {
 	}
 }
 
-// knownLines describes the known failures. Beside a find, they share one line without their reasons.
+// knownLines describes the known failures. Beside a new failure, they share one line without their reasons.
 func (r *report) knownLines(p explore.Progress) []string {
 	var known knownfile.Tally
 	known.Add(r.Spec.Known, nil)

@@ -24,7 +24,7 @@ import (
 	"muster/reports/terminal"
 )
 
-func TestTenMinutesAndAFindFitOneScreen(t *testing.T) {
+func TestTenMinutesAndAFailureFitOneScreen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
 		s := Search{Stdout: &out, Stderr: &out}

@@ -1,25 +1,29 @@
 package explore
 
 import (
-	"os"
+	"cmp"
 	"path/filepath"
 	"strings"
 
-	"muster/internal/search/explore"
+	"muster/registries/known"
 )
 
-// folder returns the search's folder. Earlier releases had another name for a search of a store, and a corpus there
-// stays in use.
-func (s Search) folder() string {
-	folder := filepath.Join(s.Out, s.name())
-	former := filepath.Join(s.Out, strings.NewReplacer("explore-", "explore-hunt-", "-store", "").Replace(s.name()))
-	if !hasCorpus(folder) && hasCorpus(former) {
-		return former
-	}
-	return folder
-}
+// formerDefaults holds the default releases of stores that have another one now.
+var formerDefaults = map[string]string{"etcd": "v3.7.4", "nats": "v2.15.3"}
 
-func hasCorpus(folder string) bool {
-	_, err := os.Stat(filepath.Join(folder, explore.JournalFile))
-	return err == nil
+// formerFolders returns the folders in which earlier releases kept the cases of the server as a store. Only some of
+// them added the default version to the name.
+func (s Search) formerFolders() []string {
+	const prefix = "explore-hunt"
+	name := prefix + strings.Replace(strings.TrimPrefix(s.name(), "explore"), "-store", "", 1)
+	folders := []string{filepath.Join(s.Out, name)}
+	server, _, _ := strings.Cut(strings.TrimSuffix(cmp.Or(s.Spec.Finding, s.Spec.Registry), "-store"), "@")
+	if _, version, err := known.Find(server); err == nil {
+		bare := prefix + "-" + server
+		versioned := bare + "-" + version
+		formerDefault := bare + "-" + cmp.Or(formerDefaults[server], version)
+		other := strings.NewReplacer(versioned, bare, formerDefault, bare, bare, versioned).Replace(name)
+		folders = append(folders, filepath.Join(s.Out, other))
+	}
+	return folders
 }

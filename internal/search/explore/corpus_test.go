@@ -28,3 +28,20 @@ func TestRunWithoutEffectiveFaultIsCountedApart(t *testing.T) {
 	require.Equal(t, 1, search.Progress().Idle)
 	require.Empty(t, search.Progress().Held)
 }
+
+func TestAMergedCorpusRunsTheCasesOfBothFirst(t *testing.T) {
+	own, former := t.TempDir(), t.TempDir()
+	for _, folder := range []string{own, former} {
+		c := newCorpus()
+		require.NoError(t, c.Open(folder, "old"))
+		require.NoError(t, c.Record([]Entry{{Case: small(nil, writers), Failure: &Failure{}}}))
+		require.NoError(t, c.Close())
+	}
+	for range 2 {
+		require.NoError(t, Merge(own, former))
+		c := newCorpus()
+		require.NoError(t, c.Open(own, "new"))
+		require.Len(t, c.Inherited, 2)
+		require.NoError(t, c.Close())
+	}
+}

@@ -10,9 +10,6 @@ import (
 	"muster/internal/search"
 )
 
-// JournalFile holds the corpus in a search's folder: a header, then the entries of each round on a line.
-const JournalFile = search.JournalFile
-
 // domain implements search.Domain.
 type domain struct{}
 

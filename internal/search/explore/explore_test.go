@@ -209,7 +209,7 @@ func TestAimedFaultsMeetTheirMomentAndForksRepeatAlone(t *testing.T) {
 func TestAKilledSearchResumesExactly(t *testing.T) {
 	slow.Test(t, "it makes many runs")
 	folder := t.TempDir()
-	path := filepath.Join(folder, JournalFile)
+	path := filepath.Join(folder, search.JournalFile)
 	resume := func(from int) []byte {
 		s := opened(t, folder)
 		require.Equal(t, from, s.Progress().Runs)
@@ -270,7 +270,7 @@ func TestSearchesShareWhatIsNew(t *testing.T) {
 // stored opens a journal of the build "".
 func stored(t *testing.T, journal string) (*corpus, error) {
 	folder, c := t.TempDir(), newCorpus()
-	require.NoError(t, os.WriteFile(filepath.Join(folder, JournalFile), []byte(journal), 0o666))
+	require.NoError(t, os.WriteFile(filepath.Join(folder, search.JournalFile), []byte(journal), 0o666))
 	return c, errors.Join(c.Open(folder, ""), c.Close())
 }
 

@@ -68,6 +68,9 @@ func Open(ctx context.Context, folder string, programs *simulated.Programs, opti
 	return s, nil
 }
 
+// Merge is [search.Merge] for the corpora of this search.
+func Merge(to, from string) error { return search.Merge(domain{}, to, from) }
+
 // Validate returns an error if no case can be drawn.
 func (s Space) Validate() error {
 	ignorable := s.ignorable()
@@ -156,6 +159,9 @@ func (s *Search) Run(ctx context.Context, more func(Progress) bool) error {
 		Next: func(number int, random *rand.Rand) search.Round[Entry] { return running(s.next(number, random)) },
 		Repeat: func(c Case) search.Round[Entry] {
 			c.Scenario.Command = "" // the stored command may no longer exist
+			if s.options.Space.onlyStore() {
+				c.Scenario.Cluster.Settings = nil // a search of the registry drew them, and only its driver takes them
+			}
 			return running(round{trunk: s.options.Space.withoutTriggers(c)})
 		},
 		More: func() (bool, error) {
