@@ -14,6 +14,7 @@ func newCompareCommand() *cobra.Command {
 	var write string
 	command := &cobra.Command{
 		Use:         "compare BASE CHANGED",
+		SuggestFor:  []string{"diff"},
 		Short:       "Check whether verdicts or measurements got worse, or where two runs diverge",
 		Annotations: simulating,
 		Long: `Compares two sets of runs. Each set is a folder of runs or a baseline file. The result is worse, no worse

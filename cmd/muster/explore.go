@@ -55,6 +55,7 @@ func newExploreCommand() *cobra.Command {
 	var queue sweep.Queue
 	command := &cobra.Command{
 		Use:         "explore",
+		SuggestFor:  []string{"find"},
 		Short:       "Search for faults under which the system violates a property",
 		Annotations: simulating,
 		Long:        exploreHelp,

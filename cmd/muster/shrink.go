@@ -16,7 +16,7 @@ import (
 	"muster/model/words"
 )
 
-const shrinkHelp = `Takes a simulated run that violated a property, from muster simulate, sweep, explore or find. It removes
+const shrinkHelp = `Takes a simulated run that violated a property, from muster simulate, sweep or explore. It removes
 faults, clients, operations, nodes and time, as long as the same seed still fails in the same way. It prints the
 remaining scenario, after comments on what happened in it. The reduced run is left in RUN_FOLDER-shrunk, and its
 scenario as plain JSON in RUN_FOLDER-shrunk.json. That file does not name the system, so give --node or --registry again

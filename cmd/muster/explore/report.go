@@ -208,8 +208,12 @@ func (r *report) showFailures() {
 // conclude prints why the search ended, what it has not judged, and the known failures that it met.
 func (r *report) conclude(p explore.Progress, why string) {
 	lines := []string{fmt.Sprintf("The search ended after %s: %s.", words.Counted(p.Runs, "run"), why)}
-	if source := r.on.Source(); source != "" && len(r.saved) == 0 { // a failure's title has it
-		lines = append(lines, "It tested "+source+".")
+	switch _, build, _ := r.Spec.Bug(); {
+	case len(r.saved) > 0: // a failure's title names the build
+	case r.bug.IsBug():
+		lines = append(lines, fmt.Sprintf("It did not reproduce %s on %s.", r.bug.Name, build))
+	case r.on.Source() != "":
+		lines = append(lines, "It tested "+r.on.Source()+".")
 	}
 	unjudged := r.unjudged(r.on.Description, p, r.violated)
 	if r.terse(p) && !r.Spec.Applications.Any() {

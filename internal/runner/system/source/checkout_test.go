@@ -135,3 +135,10 @@ func TestRegistryAlsoNamesStoresAndKnownBugs(t *testing.T) {
 		assert.Equal(t, []string{"--registry", resolved}, spec.Flags())
 	}
 }
+
+func TestAStoreHasTheKnownFailuresOfItsRegistry(t *testing.T) {
+	var store Spec
+	store.Select("etcd-store")
+	assert.NotEmpty(t, store.KnownInSearches().Failures)
+	assert.Equal(t, Spec{Registry: "etcd"}.KnownInSearches().Failures, store.KnownInSearches().Failures)
+}
