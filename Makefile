@@ -87,7 +87,7 @@ build/muster: $(fast)
 build/workload: stamp := -buildvcs=false
 build/muster build/registry build/workload:
 	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(parallel) $(stamp) -o $@ ./cmd/$(@F)
+	@$(quick) $(GO) build $(parallel) -ldflags=-w $(stamp) -o $@ ./cmd/$(@F)
 
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2

@@ -164,8 +164,8 @@ func TestToolOfAnotherModule(t *testing.T) {
 	require.Equal(t, public+"\n", shell(t, published, environment, "go list -m"))
 	require.NotRegexp(t, "(?m)^muster", shell(t, published, environment,
 		"go list -deps -test ./... | cut -d/ -f1 | sort -u"))
-	// Without moved_test.go, the repository's tests compile none of its packages.
-	shell(t, published, environment, "cd tools/repo && go test -short -vet=off $(ls *_test.go | grep -v moved)")
+	// The tests of the rules compile none of the packages.
+	shell(t, published, environment, "cd tools/repo && go test -short -vet=off")
 	shell(t, published, environment, "go -C examples/echo list -mod=mod -deps -test . >/dev/null")
 	// With a fixed date, the same sources give the same version, whose packages the go command may have cached.
 	shell(t, published, environment, `date=$(git log -1 --format=%cI)
