@@ -67,8 +67,7 @@ lint: ## check formatting, and run go vet, staticcheck and actionlint
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
 	$(go_vet) ./...
-	GOOS=wasip1 GOARCH=wasm $(go_vet) ./model/... ./nodes/... ./cmd/registry ./cmd/workload/... \
-	  ./cmd/storeclients/nats
+	GOOS=wasip1 GOARCH=wasm $(go_vet) ./nodes/... ./cmd/registry ./cmd/workload/... ./cmd/storeclients/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
 

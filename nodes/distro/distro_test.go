@@ -317,6 +317,9 @@ func TestHealedCutSparesLiveInstances(t *testing.T) {
 						if i == 100 {
 							c.lose("a:1", false)
 						}
+						if i%50 == 0 { // after 15 s of silence, the instance would rightly turn unhealthy
+							c.nodes["a:1"].registry.Beat(orders, id)
+						}
 						time.Sleep(100 * time.Millisecond)
 						synctest.Wait()
 						got, known := c.nodes["a:1"].registry.Published(orders, id)
