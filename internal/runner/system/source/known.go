@@ -51,8 +51,8 @@ func (s Spec) KnownNote() string {
 	return "a checkout gets no known failures of a release; to accept those, add --known " + release
 }
 
-// nearestRelease returns NAME@VERSION of a built-in registry or store, or "". A checkout that states no version is nearest to
-// the default one.
+// nearestRelease returns NAME@VERSION of a built-in registry or store, or "". A checkout that states no version is
+// nearest to the default one.
 func (s Spec) nearestRelease() (release string, isCheckout bool) {
 	if store, build, ok := s.Bug(); ok && !store.IsBug() {
 		if isCheckout = checkout.Is(build.Version); isCheckout {
