@@ -111,7 +111,7 @@ func TestMatrixOfSystemsAndCommands(t *testing.T) {
 			{line: oneSweep, refused: onlyLive},
 			{line: oneSearch, refused: onlyLive},
 			{line: "conformance", refused: "start your cluster and use --target"},
-			{line: oneTable + " zookeeper", bare: true},
+			// The table of a live run depends on real time: see TestARegistryThatRunsOnlyLiveIsCompared.
 			{line: oneTable + " zookeeper --stage simulated", bare: true, refused: "the others only live"},
 		}},
 		{"store", "--registry raft", exit.OK, "--registry raft", []cell{
