@@ -3,6 +3,7 @@ package consensus
 import (
 	"bytes"
 	"cmp"
+	"context"
 
 	"github.com/hashicorp/raft"
 )
@@ -72,4 +73,15 @@ func (t *transport) forgetStaleLeader(request any) {
 			t.Inject(t.calls, &raft.AppendEntriesRequest{RPCHeader: headerFrom(""), Term: r.CurrentTerm()})
 		}
 	}
+}
+
+// Inject passes a request to the local Raft, but no commit index from a leader that Raft has given up on. A read that
+// waits for an entry of a dead leader would otherwise make this node follow it again, and so delay the election.
+func (t *transport) Inject(ctx context.Context, request any) {
+	if commit, isAppend := request.(*raft.AppendEntriesRequest); isAppend && commit.LeaderCommitIndex > 0 {
+		if _, leader := t.raft.Load().LeaderWithID(); string(leader) != string(commit.ID) {
+			return
+		}
+	}
+	t.Transport.Inject(ctx, request)
 }

@@ -67,6 +67,24 @@ func TestACandidateForgetsADeadLeader(t *testing.T) {
 	}
 }
 
+func TestAWaitingReadDoesNotReviveADeadLeader(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, nil)
+		leader := c.leader()
+		name := c.others(leader)[0]
+		follower := c.members[name].node
+		term := follower.raft.CurrentTerm()
+		c.isolate(name, true)
+		time.Sleep(5 * time.Second)
+
+		follower.learnCommit(t.Context(), readIndex{leader: leader, term: term, committed: 100, committedTerm: term})
+		time.Sleep(electionTimeout / 2)
+		require.Empty(t, follower.Status().Leader)
+		require.Equal(t, raft.Candidate, follower.raft.State())
+	})
+}
+
 // snapshotRequest takes a snapshot of a leader, and returns what it would send.
 func snapshotRequest(t *testing.T, leader *Node) (*raft.InstallSnapshotRequest, []byte) {
 	taken := leader.raft.Snapshot()

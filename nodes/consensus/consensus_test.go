@@ -481,3 +481,27 @@ func TestSnapshotIsNotWrittenOverTheLeaders(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, latest.Persist(sink()))
 }
+
+// Raft's own backoff would have grown to 10 s during each of these outages.
+func TestAReturningMemberGetsItsSnapshotPromptly(t *testing.T) {
+	t.Parallel()
+	for _, outage := range []time.Duration{22 * time.Second, 25 * time.Second, 28 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, func(config *Config) {
+				config.SnapshotEvery = 4
+				config.SnapshotCheck = 20 * time.Millisecond
+			})
+			leader := c.leader()
+			behind := c.others(leader)[0]
+			c.stop(behind)
+			for _, command := range numbers(1, 40) {
+				c.apply(leader, command)
+			}
+			time.Sleep(outage)
+
+			c.start(behind)
+			time.Sleep(1500 * time.Millisecond)
+			require.Equal(t, numbers(1, 40), c.members[behind].machine.all(), "after %v", outage)
+		})
+	}
+}
