@@ -161,6 +161,23 @@ func TestDurableBeforeTheEnd(t *testing.T) {
 	})
 }
 
+// The leader n1 acknowledges a write, and is killed before its followers know that the write is committed.
+func TestTheLastWriteOfALostLeader(t *testing.T) {
+	a := instance(1, "1")
+	lacksUntil := func(elected, until float64) *sketch {
+		s := persistentSketch().leadsTerm("n1", 0.5, 2).registers("c1", a, 9.8, 9.9).fault(run.KindKill, 10, 0).
+			leadsTerm("n2", elected, 3).observes("n2", 10, until).observes("n2", until, 99, a).observes("n3", 50, 99, a)
+		s.in.Bounds.Elect = at(5)
+		return s
+	}
+	checkExamples(t, Durable, []example{
+		{"just after a slow election", lacksUntil(14.9, 16), Holds, ""},
+		{"for longer than sync after it", lacksUntil(14.9, 21), Violated, "n2 does not list"},
+		{"for longer than sync after a quick election", lacksUntil(11, 17), Violated, "n2 does not list"},
+		{"the election is late", lacksUntil(30, 31), Violated, "n2 does not list"},
+	})
+}
+
 // In each history n1 is cut off from 10 s to 40 s, and version 3 hides in the end what happened meanwhile.
 func TestUncommittedWrites(t *testing.T) {
 	a1, a2, a3 := instance(1, "1"), instance(1, "2"), instance(1, "3")

@@ -65,6 +65,8 @@ type Groups struct {
 	failedSetUps map[string][]time.Duration
 	// VoterChanges are in the order of time.
 	VoterChanges []facts.VoterChange
+	// electionTimes holds when a node became leader, in order.
+	electionTimes []time.Duration
 	// takeovers is the result of findTakeovers. It is empty unless the leader holds the timers.
 	takeovers []facts.Span
 	// ExpiryWatches are in the order of time.
@@ -146,6 +148,9 @@ func groupsFor(in history.Input, of protocol) *Groups {
 	if len(changes) > 0 {
 		for _, event := range elections {
 			moments = append(moments, max(event.T, 0), g.Latest(max(event.T, 0), g.Bounds.Elect))
+			if history.Leads(event) {
+				g.electionTimes = append(g.electionTimes, event.T)
+			}
 		}
 	}
 	proposals := voterEvents(in.Events)

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"slices"
 	"time"
 
 	"muster/checker/facts"
@@ -124,13 +125,26 @@ func (g *Groups) IsComplete(v facts.View) bool {
 }
 
 // Horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
+//
+// Followers learn only from a leader that a write is committed. So the last writes of a lost leader are due
+// Bounds.Sync after the election, even if that has used up Bounds.Elect:
+//
+//	write at n1    [--]
+//	n1 is killed        |<- Elect ->|
+//	n2 is elected                 ^<- Sync ->|
+//	list at n3                        [-]      [-]  only the second must show it
 func (g *Groups) Horizon(v facts.View) time.Duration {
 	horizon := g.ReplicatedBefore(v.Asked)
 	origins := g.Origins(v)
 	if origins.Empty() {
 		return 0
 	}
-	for _, e := range g.During(v.During()) {
+	period := v.During()
+	if next, _ := slices.BinarySearch(g.electionTimes, horizon); next < len(g.electionTimes) &&
+		g.electionTimes[next] <= v.Answered {
+		period.From = horizon
+	}
+	for _, e := range g.During(period) {
 		for node := range origins.Minus(e.Majority).All() {
 			horizon = min(horizon, e.horizons[node])
 		}
