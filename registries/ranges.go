@@ -19,6 +19,8 @@ type Range struct {
 	Values []string `json:"values"`
 	// Common is set if all nodes must have the same value.
 	Common bool `json:"common"`
+	// Size is set if the setting limits a batch, a buffer, a cache or a file, and is no timer.
+	Size bool `json:"size,omitempty"`
 	// Compacts is set if the values make the server take snapshots or drop its history within seconds. Such settings
 	// work only together, so most cases of a search get all of them.
 	Compacts bool `json:"compacts,omitempty"`
@@ -49,6 +51,18 @@ func (r Range) Least() string {
 		return r.Values[0]
 	}
 	return strconv.Itoa(r.Min) + r.Unit
+}
+
+// SmallestSizes returns the least value of each range that is a size, or that makes the server take snapshots.
+func SmallestSizes(ranges []Range) map[string]string {
+	settings := map[string]string{}
+	for _, r := range ranges {
+		takesSnapshots := r.Compacts && !r.Retains
+		if r.Size || takesSnapshots {
+			settings[r.Setting] = r.Least()
+		}
+	}
+	return settings
 }
 
 // DrawLarge is like Draw, but returns a number from the upper half of the range. Timers with such values drift apart,

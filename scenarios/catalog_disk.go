@@ -84,6 +84,8 @@ func diskScenarios() []Scenario {
 				"can prevent that, and the run must show it.",
 			Source: "Raft assumes stable storage (Ongaro and Ousterhout, section 5.2): " +
 				"the harness must notice where that does not hold.",
+			// The strict disk would also lose the nodes' folders, and the nodes would refuse to start.
+			Cluster: Cluster{Nodes: 3, Disk: Ext4Disk},
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, LyingDisk(Node(1), Node(2), Node(3))),
 				Around(24*time.Second, injectWithin, Crash(Node(1), Node(2), Node(3))),

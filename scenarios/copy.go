@@ -71,7 +71,7 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Load.ReadShare = defaultLoad().ReadShare
 	case "power-cut":
 		s.Plan[0].AfterWrite = false
-	case "snapshot-installed":
+	case "snapshot-installed", "lying-disks":
 		s.Cluster.Disk = ""
 	}
 	s = s.withPartsOf(nil)

@@ -301,7 +301,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		silent[silence.Client] = true
 	}
 	fill(&l.Leaving, given("leaving"), max(0, min(l.EphemeralClients/2, 2, l.EphemeralClients-len(silent)-1)))
-	trip := 2 * (s.Plan.longestLinkDelay() + s.Cluster.longestZoneDelay())
+	trip := 2 * (s.Plan.longestLinkDelay() + s.Cluster.longestDelay())
 	trips := time.Duration(facts.WriteTrips + 1)
 	if s.Cluster.Accounts != nil {
 		trips += 4 // two connections between nodes may each need a handshake

@@ -77,7 +77,7 @@ func (s Scenario) isSlowAt(at time.Duration) bool {
 	const slow = 100 * time.Millisecond
 	begun := slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return step.At > at })
 	isSlow := func(step Step) bool { return step.Fault.Delay >= slow }
-	return s.Cluster.longestZoneDelay() >= slow || slices.ContainsFunc(begun.InForce(), isSlow)
+	return s.Cluster.longestDelay() >= slow || slices.ContainsFunc(begun.InForce(), isSlow)
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the

@@ -45,8 +45,8 @@ func (s Scenario) defaultWarmUp() time.Duration {
 	return max(wait, patient)
 }
 
-// travel returns how much the distance between the zones adds to each bound.
-func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Cluster.longestZoneDelay() }
+// travel returns how much the distance between the nodes adds to each bound.
+func (s Scenario) travel() time.Duration { return 2 * facts.WriteTrips * s.Cluster.longestDelay() }
 
 // fillTimes computes the times that are open, for a system that promises some properties.
 func (s *Scenario) fillTimes(promised func(verdict.Property) bool) {

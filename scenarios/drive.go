@@ -57,7 +57,7 @@ func newExecution(stage Stage, resolved Resolved, folder run.Folder) (*Execution
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage.Name(), scenario, seed), Expect: map[string]string{}, Details: e.details,
 	}
-	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestZoneDelay(), scenario.writtenBounds
+	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestDelay(), scenario.writtenBounds
 	e.run.Phase = e.phase
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()

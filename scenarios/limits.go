@@ -53,6 +53,7 @@ var limits = map[string]Limit{
 	"cluster.zones":                 {Most: MaxNodes},
 	"cluster.zones.nodes":           {Most: MaxNodes},
 	"cluster.zone_delay":            zoneDelay,
+	"cluster.uneven_links":          zoneDelay,
 	"cluster.zone_links.delay":      zoneDelay,
 	"applications.providers":        {Most: 20},
 	"applications.consumers":        {Most: 20},

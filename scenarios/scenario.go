@@ -77,6 +77,8 @@ type Scenario struct {
 	// Granted holds the tolerances that fitting has derived from the settings. It has no effect if Tolerances is an
 	// empty list.
 	Granted verdict.Granted `json:"granted,omitzero"`
+	// Harsh is set once fitting has given the scenario harsh settings. Their small sizes then move no bound.
+	Harsh bool `json:"harsh,omitempty"`
 	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
 	Varied run.Variation `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
@@ -136,6 +138,9 @@ type Cluster struct {
 	Zones     []ClusterZone `json:"zones,omitempty" keyed:"true"`
 	ZoneDelay time.Duration `json:"zone_delay_ns,omitempty"`
 	ZoneLinks []ZoneLink    `json:"zone_links,omitempty"`
+	// UnevenLinks lets the seed delay each link between two simulated nodes by a tenth of this time up to all of it, in
+	// each direction. These delays are no fault either, and add to those of zones.
+	UnevenLinks time.Duration `json:"uneven_links_ns,omitempty"`
 	// Disk is the mode of the machines' disks. Real processes ignore it, since they cannot lose power.
 	Disk Disk `json:"disk,omitempty"`
 	// UnsyncedStart leaves it to the nodes to sync the names that they create on a strict disk while they start.
@@ -384,6 +389,9 @@ func (s Scenario) problems() []problem {
 	}
 	if s.Cluster.StartWithin < 0 {
 		complain("cluster.start_within", "start_within must be 0 or more, got %v", s.Cluster.StartWithin)
+	}
+	if s.Cluster.UnevenLinks < 0 {
+		complain("cluster.uneven_links", "uneven_links must be 0 or more, got %v", s.Cluster.UnevenLinks)
 	}
 	if s.Lasts <= 0 {
 		complain("lasts", "lasts must be above 0, got %v", s.Lasts)

@@ -67,32 +67,35 @@ func (c Cluster) delay(from, to string) time.Duration {
 	return c.ZoneDelay
 }
 
-// longestZoneDelay returns the delay between the two zones that are furthest apart.
-func (c Cluster) longestZoneDelay() (longest time.Duration) {
+// longestDelay returns the longest delay that a link can have without any fault.
+func (c Cluster) longestDelay() (longest time.Duration) {
 	for _, from := range c.Zones {
 		for _, to := range c.Zones {
 			longest = max(longest, c.delay(from.Name, to.Name))
 		}
 	}
-	return longest
+	return longest + c.UnevenLinks
 }
 
-// Distance is the delay of a link between two zones.
+// Distance is the delay of a link without any fault.
 type Distance struct {
 	Link
 	Delay time.Duration
 }
 
 // Distances returns the links between machines that have a delay without any fault.
-func (c Cluster) Distances(machines []run.Machine) (all []Distance) {
+func (d Deployment) Distances(machines []run.Machine) (all []Distance) {
+	c := d.Cluster
+	uneven := d.unevenDelays()
 	zones := make([]string, len(machines))
 	for i, m := range machines {
 		zones[i] = c.zoneOf(m)
 	}
 	for i, from := range machines {
 		for j, to := range machines {
-			if delay := c.delay(zones[i], zones[j]); delay > 0 {
-				all = append(all, Distance{Link{from.Name, to.Name}, delay})
+			link := Link{from.Name, to.Name}
+			if delay := c.delay(zones[i], zones[j]) + uneven[link]; delay > 0 {
+				all = append(all, Distance{link, delay})
 			}
 		}
 	}

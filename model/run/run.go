@@ -105,7 +105,7 @@ type Run struct {
 	Interrupted string    `json:"interrupted,omitempty"`
 	End         End       `json:"end,omitzero"`
 	Machines    []Machine `json:"machines"`
-	// ZoneDelay is the longest delay between two zones, in each direction.
+	// ZoneDelay is the longest delay of a link without any fault, as between two zones, in each direction.
 	ZoneDelay time.Duration `json:"zone_delay_ns,omitempty"`
 	// Clients maps each workload machine to its clients' names in the history, if there are several such machines.
 	Clients  map[string][]string `json:"clients,omitempty"`

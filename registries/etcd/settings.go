@@ -52,8 +52,8 @@ var ranges = []registries.Range{
 	{Setting: "snapshot-count", Min: 8, Max: 60, Compacts: true},
 	{Setting: catchUp, Min: 1, Max: 10, Compacts: true},
 	{Setting: "auto-compaction-retention", Min: 2, Max: 10, Unit: "s", Compacts: true, Retains: true},
-	{Setting: "max-snapshots", Min: 1, Max: 5},
-	{Setting: "backend-batch-limit", Min: 1, Max: 100},
+	{Setting: "max-snapshots", Min: 1, Max: 5, Size: true},
+	{Setting: "backend-batch-limit", Min: 1, Max: 100, Size: true},
 	{Setting: "backend-batch-interval", Min: 20, Max: 1000, Unit: "ms"},
 	// The checks make a run half as long again, so only a quarter of a search's cases have them.
 	{Setting: verify, Values: []string{"assert", "none", "none", "none"}, Common: true, Always: true, Checks: true},

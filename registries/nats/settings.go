@@ -38,7 +38,7 @@ var ranges = []registries.Range{
 	{Setting: "cluster.ping_interval", Min: 3, Max: 5, Unit: "s", Always: true},
 	{Setting: "cluster.pool_size", Min: 1, Max: 3, Common: true},
 	{Setting: "cluster.compression", Values: []string{"off", "s2_fast"}},
-	{Setting: "jetstream.max_outstanding_catchup", Min: 4096, Max: 1 << 20},
+	{Setting: "jetstream.max_outstanding_catchup", Min: 4096, Max: 1 << 20, Size: true},
 }
 
 // Assess implements registries.Tunable. No setting changes the timing of JetStream's elections.

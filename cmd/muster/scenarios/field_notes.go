@@ -114,6 +114,8 @@ var notes = withObjectives(map[string]note{
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: spelled(verdict.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
+	"harsh": {says: "Written by muster: the scenario has got [harsh settings](scenarios.md#harsh-settings), so its " +
+		"small sizes move no bound."},
 	"granted": {says: "The [tolerances that follow from settings](tolerances.md#tolerances-of-settings). muster " +
 		"sets this field, and writes it to the scenarios that it saves."},
 	"granted.tolerances": {values: spelled(verdict.Tolerances()...),
@@ -148,6 +150,8 @@ var notes = withObjectives(map[string]note{
 	"cluster.zone_links":         {says: "The pairs of zones that have another delay."},
 	"cluster.zone_links.between": {required: true, positive: true, says: "The names of the two zones."},
 	"cluster.zone_links.delay":   {says: "Their delay, in each direction."},
+	"cluster.uneven_links": {says: "On simulated machines, the seed delays each link between two nodes by a tenth " +
+		"of this time up to all of it, in each direction."},
 	"cluster.disk": {values: spelled(scenarios.Ext4Disk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {

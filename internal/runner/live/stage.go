@@ -144,7 +144,7 @@ func (s *Stage) Boot(
 		urls = append(urls, name+"=http://"+address)
 		machines = append(machines, run.Machine{Name: name, Address: address, Role: "node"})
 	}
-	if s.distances = deployment.Cluster.Distances(slices.Concat(machines, workloads)); len(s.distances) > 0 {
+	if s.distances = deployment.Distances(slices.Concat(machines, workloads)); len(s.distances) > 0 {
 		if l, shared := s.host.(*loopback); shared {
 			return nil, fmt.Errorf("live stage: the delays between cluster.zones need network namespaces, but the "+
 				"nodes are on the loopback interface (%s); use muster simulate instead", l.reason)

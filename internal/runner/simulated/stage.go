@@ -181,7 +181,7 @@ func (s *Stage) Boot(
 		workloads = append(workloads, clients)
 	}
 	machines = slices.Concat(machines, applications, workloads)
-	s.distances = deployment.Cluster.Distances(machines)
+	s.distances = deployment.Distances(machines)
 	for _, distance := range s.distances {
 		s.separate(distance)
 	}

@@ -24,6 +24,7 @@ func Tuning(d scenarios.Deployment, node string, simulated bool) registries.Tuni
 	for _, link := range c.ZoneLinks {
 		tuning.ZoneDelay = max(tuning.ZoneDelay, link.Delay)
 	}
+	tuning.ZoneDelay += c.UnevenLinks
 	return tuning
 }
 

@@ -71,6 +71,10 @@ type Program struct {
 type Settings struct {
 	// Ranges are the settings that a search varies.
 	Ranges []registries.Range
+	// Smallest holds the smallest sizes that the server declares, for the harsh settings of built-in scenarios.
+	Smallest map[string]string
+	// Production is set if built-in scenarios get no harsh settings, because the runs are to measure a usual deployment.
+	Production bool
 	// Assess returns what some settings do to one node, and to the system's timers.
 	Assess Assessor
 	// AssessDrawn is Assess for values from Ranges. A user's node that accepts them is taken to follow them.

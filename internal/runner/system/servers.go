@@ -31,6 +31,8 @@ const OwnElection = 5 * time.Second
 // OwnNode describes muster's node.
 func OwnNode() Description {
 	settings := Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode, AssessDrawn: nacos.AssessNode}
+	settings.Smallest = registries.SmallestSizes(settings.Ranges)
+	settings.Smallest["snapshot-every"] = "8" // it has no range, because a search ties it to a case's faults
 	d := usual(Server{Kind: KindOwnNode, Name: "muster's node", Settings: settings})
 	d.Design = registries.Promises{Leads: true, Persistent: true, Linearizable: true, Agrees: true}
 	d.Timers = Timers{Renewal: UsualRenewal}
@@ -66,6 +68,7 @@ func Node(program Program) Description {
 	d.Can.ProbeInRollCalls = isCheckout
 	if !isCheckout {
 		dropOwnPromises(d.Traits)
+		d.Server.Settings.Smallest = nil // it has declared none
 	}
 	d.Traits.MembersPort = 0 // it may have its Raft on that port
 	return d
@@ -118,7 +121,9 @@ func Registry(driver registries.Registry, version string) Description {
 	id := strings.TrimSuffix(facts.Name+"@"+version, "@")
 	d := usual(Server{
 		Kind: KindBuiltIn, Name: facts.Name, ID: id, Source: id, Driver: driver, Version: version, Ports: facts.Ports,
-		Settings: Settings{Ranges: facts.Ranges, Assess: assess, AssessDrawn: assess},
+		Settings: Settings{
+			Ranges: facts.Ranges, Smallest: registries.SmallestSizes(facts.Ranges), Assess: assess, AssessDrawn: assess,
+		},
 	})
 	d.Clients.Library = facts.Library
 	if facts.Library == nil && !facts.Own {

@@ -176,11 +176,13 @@ func withFewerDefects(s scenarios.Scenario) []scenarios.Scenario {
 func withoutDetails(s scenarios.Scenario) []scenarios.Scenario {
 	noBounds, noAccounts, noDisk, wholeWrites := s, s, s, s
 	noAccounts.Cluster.Accounts, noDisk.Cluster.Disk, wholeWrites.Cluster.Resegment = nil, "", false
+	evenLinks := s
+	evenLinks.Cluster.UnevenLinks = 0
 	if len(s.Cluster.Settings) == 0 && !keepsSettings(s) { // otherwise the bounds may follow from them
 		noBounds.Bounds = history.Bounds{}
 	}
 	return []scenarios.Scenario{
-		noBounds, noAccounts, noDisk, wholeWrites,
+		noBounds, noAccounts, noDisk, wholeWrites, evenLinks,
 		withLoad(s, func(l *model.Load) { l.Stop = 0 }),
 		withLoad(s, func(l *model.Load) { l.ReadModes = nil }),
 		withLoad(s, func(l *model.Load) { l.ReadShare = 0 }),

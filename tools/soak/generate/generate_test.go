@@ -33,6 +33,8 @@ var neverWritten = map[string]string{
 	"command":                     "muster writes it",
 	"copy_of":                     "muster writes it",
 	"granted":                     "muster writes it",
+	"harsh":                       "muster writes it",
+	"cluster.uneven_links":        "the catalog has them, and zones have longer delays",
 	"bounds":                      "the defaults must suit every scenario",
 	"objectives":                  "a correct node may miss them",
 	"shift":                       "the generator draws the times itself",

@@ -41,13 +41,17 @@ func (r *roster) joinRivals() []model.Service {
 }
 
 func (r *rival) work(ctx context.Context) {
-	r.Every(ctx, cmp.Or(r.load.Variety.RivalPace, model.DefaultPace), func() {
+	pace := cmp.Or(r.load.Variety.RivalPace, model.DefaultPace)
+	r.Every(ctx, pace, func() {
 		// A node that a fault has just hit would hold up the read, and then never get a write.
 		if r.Random.IntN(2) == 0 {
 			r.read(ctx)
 		}
 		if r.write(ctx) != model.OK {
 			r.Until(ctx, time.Now().Add(r.Jitter(worker.RetryDelay/2)))
+		}
+		if lull := r.load.PauseAt(r.Elapsed(), pace) - pace; lull > 0 {
+			r.Until(ctx, time.Now().Add(r.Jitter(lull)))
 		}
 	})
 }

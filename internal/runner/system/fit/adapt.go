@@ -2,7 +2,8 @@
 // the system only by its description. [Adapt] names everything that it leaves out.
 //
 // applicable.go refuses scenarios. contract.go fits clients and expectations to the promises, timers.go bounds to the
-// timers, and effects.go bounds to the settings. A search draws its own clients and times, and then calls [Unplanned].
+// timers, and effects.go bounds to the settings. harsh.go gives built-in scenarios harsh settings. A search draws its
+// own clients and times, and then calls [Unplanned].
 package fit
 
 import (
@@ -68,7 +69,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if hasObjectives(scenario) {
 		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
 	}
-	removed = slices.Concat(removed, unseen, untestedClaim(d, scenario))
+	removed = slices.Concat(removed, unseen, untestedClaim(d, scenario), describeHarshSettings(scenario))
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
@@ -111,9 +112,10 @@ func steps(d system.Description, s scenarios.Scenario) []step {
 		{denied != "", withoutPersistent, reasons{"": denied}},
 		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
-		// It comes last, because the other steps may compute the defaults again.
+		// It comes late, because the steps above may compute the defaults again.
 		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
 		{!d.Can.ProbeInRollCalls, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
+		{needsHarshSettings(d, s), harshen, nil},
 	}, func(s step) bool { return !s.needed })
 }
 

@@ -68,6 +68,7 @@ func judgedAsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 	bare.Cluster = scenarios.Nodes(scenario.Cluster.Nodes).WithSpares(scenario.Cluster.Spares)
 	bare.Cluster.Zones, bare.Cluster.ZoneLinks = scenario.Cluster.Zones, scenario.Cluster.ZoneLinks // they decide times
 	bare.Cluster.ZoneDelay = scenario.Cluster.ZoneDelay
+	bare.Cluster.UnevenLinks = scenario.Cluster.UnevenLinks
 	// Real Nacos gets only the basic form of a variety's clients, so fitting would drop checks of the others.
 	original := realNacos()
 	unchanged := !bare.Load.Variety.AddsClients() && Inapplicable(original, bare) == ""

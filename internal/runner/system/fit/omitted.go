@@ -74,6 +74,7 @@ const (
 	fieldCompaction  = "load.compact_interval"
 	fieldAsNacos     = "cluster.as_nacos"
 	fieldStartWithin = "cluster.start_within"
+	fieldUnevenLinks = "cluster.uneven_links"
 	fieldRoles       = "the roles leader and follower"
 
 	fieldEphemeralReadModes = "load.ephemeral_read_modes"
@@ -95,7 +96,8 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,
 		fieldNacosRelease:    was.NacosRelease != "" && is.NacosRelease == "",
-		"cluster.disk":       is.Disk != was.Disk,
+		"cluster.disk":       was.Disk != "" && is.Disk != was.Disk,
+		fieldUnevenLinks:     is.UnevenLinks < was.UnevenLinks,
 		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
 		"cluster.settings":   len(is.Settings) < len(was.Settings),
 		"cluster.zones":      len(is.Zones) < len(was.Zones),
@@ -186,6 +188,7 @@ func processReasons() reasons {
 	return reasons{
 		"":                     "only simulated nodes can be measured",
 		"cluster.disk":         "real processes cannot lose power",
+		fieldUnevenLinks:       "real processes get delays only from cluster.zones",
 		fieldStartWithin:       "real processes start as fast as their host allows",
 		string(verdict.Steady): "a busy host disturbs real processes even without a fault",
 	}

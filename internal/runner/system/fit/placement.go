@@ -30,6 +30,7 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	}
 	s.Cluster.Disk = ""
 	s.Cluster.StartWithin = 0
+	s.Cluster.UnevenLinks = 0
 	return s, nil
 }
 

@@ -148,6 +148,7 @@ func TestRealProcessesWaitForATimerToo(t *testing.T) {
 
 func TestTimersLeaveTheCatalogAsItIs(t *testing.T) {
 	for _, s := range scenarios.Catalog() {
+		s.Harsh = true // uneven links would add their own time
 		fitted, named := timed(t, Spec{}, s)
 		assert.Equal(t, s.Lasts, fitted.Lasts, s.Name)
 		assert.NotContains(t, kindsOf(named), run.MayCome, s.Name)

@@ -37,7 +37,9 @@ func tune(
 	t.dropVariety()
 	t.fitLease()
 	t.fitUnhealthyAfter()
-	t.moveBounds()
+	if err := t.moveBounds(); err != nil {
+		return t.scenario, nil, err
+	}
 	t.grantKeptServices()
 	t.grantKeptInstances()
 	return t.scenario, t.omitted, nil
@@ -183,9 +185,13 @@ func (t *tuner) fitUnhealthyAfter() {
 	load.UnhealthyAfter = 0
 }
 
-// moveBounds derives the bounds from the settings and the clients' choices that remain.
-func (t *tuner) moveBounds() {
-	effect := t.effect
+// moveBounds derives the bounds from the settings and the clients' choices that remain. Harsh settings move no
+// bound: the allowances for small sizes suit any load, and would hide late lists under the catalog's light ones.
+func (t *tuner) moveBounds() error {
+	effect, err := Assess(t.d, withUsualSizes(t.d, t.scenario))
+	if err != nil {
+		return err
+	}
 	if t.d.Can.AwaitNodes {
 		effect.Startup = 0
 	}
@@ -197,6 +203,7 @@ func (t *tuner) moveBounds() {
 		grant(&t.scenario, verdict.ColdStart, verdict.Available)
 	}
 	t.scenario = t.scenario.WithBounds(Bounds(t.scenario, effect, t.written))
+	return nil
 }
 
 // grantKeptServices grants the tolerance for empty services, if the settings may keep them.

@@ -30,7 +30,9 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 		return err
 	}
 	calm.Load.Subscribers = 1
-	if calm, _, err = fit.Adapt(s.Description, calm); err != nil {
+	d := s.Description
+	d.Server.Settings.Production = true // a failure must be one of the file or the adapter
+	if calm, _, err = fit.Adapt(d, calm); err != nil {
 		return err
 	}
 	bounds := calm.Bounds.OrDefaults()

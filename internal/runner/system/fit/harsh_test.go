@@ -1,0 +1,89 @@
+package fit
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/internal/runner/system"
+	"muster/model/run"
+	"muster/registries/etcd"
+	"muster/scenarios"
+)
+
+func found(t *testing.T, name string) scenarios.Scenario {
+	s, err := scenarios.Find(name)
+	require.NoError(t, err)
+	return s
+}
+
+func TestBuiltInScenariosGetHarshSettingsAndKeepTheirBounds(t *testing.T) {
+	s, omitted := adapted(t, system.OwnNode(), "leader-isolated")
+	require.Equal(t, scenarios.StrictDisk, s.Cluster.Disk)
+	require.Equal(t, "1000", s.Cluster.Settings["segment-bytes"])
+	require.Equal(t, "8", s.Cluster.Settings["snapshot-every"])
+	require.Positive(t, s.Load.Variety.Rivals)
+	require.Equal(t, 50*time.Millisecond, s.Cluster.UnevenLinks)
+	require.Contains(t, omitted, run.Omission{
+		Kind: run.Applied, What: "harsh settings", OfDefault: true,
+		Why: "the strict disk, the smallest sizes, rival writers and uneven links",
+	})
+	original := found(t, "leader-isolated")
+	require.Equal(t, original.Bounds, s.Bounds)
+	require.Less(t, s.Lasts, original.Lasts+10*time.Second)
+
+	saved := s
+	saved.File = "saved.json"
+	again, _, err := Adapt(system.OwnNode(), saved)
+	require.NoError(t, err)
+	require.Equal(t, saved.Text(), again.Text(), "a saved run is judged by the same bounds")
+}
+
+func TestWhatAScenarioSetsIsNotMadeHarsher(t *testing.T) {
+	s, _ := adapted(t, system.OwnNode(), "lying-disks")
+	require.Equal(t, scenarios.Ext4Disk, s.Cluster.Disk)
+	s, _ = adapted(t, system.OwnNode(), "snapshot-installed")
+	require.NotContains(t, s.Cluster.Settings, "snapshot-every")
+	s, _ = adapted(t, system.OwnNode(), "lost-changes")
+	require.Zero(t, s.Load.Variety.Rivals, "it has no persistent clients")
+}
+
+func TestHarshSettingsFollowWhatASystemDeclares(t *testing.T) {
+	s, omitted := adapted(t, system.Registry(etcd.Registry{}, "3.5.21"), "leader-killed")
+	require.Equal(t, map[string]string{"snapshot-count": "8", "max-snapshots": "1", "backend-batch-limit": "1"},
+		s.Cluster.Settings, "it gets no timer, and no setting of a later version")
+	require.Empty(t, s.Cluster.Disk, "the strict disk triggers a known bug")
+	require.False(t, slices.ContainsFunc(omitted, func(o run.Omission) bool { return o.What == "cluster.settings" }))
+
+	s, _ = adapted(t, system.Node(system.Program{Package: t.TempDir()}), "leader-killed")
+	require.Empty(t, s.Cluster.Settings, "another implementation may lack the flags")
+}
+
+func TestOnlySimulatedBuiltInScenariosGetHarshSettings(t *testing.T) {
+	for name, change := range map[string]func(*system.Description, *scenarios.Scenario){
+		"a file":     func(_ *system.Description, s *scenarios.Scenario) { s.File = "mine.yaml" },
+		"live":       func(d *system.Description, _ *scenarios.Scenario) { *d = d.OnProcesses() },
+		"--as-nacos": func(d *system.Description, _ *scenarios.Scenario) { d.Server.ImitatesNacos = true },
+		"a table":    func(d *system.Description, _ *scenarios.Scenario) { d.Server.Settings.Production = true },
+		"--vary": func(_ *system.Description, s *scenarios.Scenario) {
+			s.Varied.Values = slices.Grow(s.Varied.Values, 1)[:1]
+		},
+		"--settings": func(d *system.Description, _ *scenarios.Scenario) {
+			d.Server.Settings.File = "application.properties"
+			d.Server.Settings.Read = func(string) (system.SettingsFile, error) {
+				return system.SettingsFile{Summary: func(map[string]string, int) []run.Omission { return nil }}, nil
+			}
+		},
+	} {
+		d := system.OwnNode()
+		s := found(t, "leader-killed")
+		change(&d, &s)
+		s, _, err := Adapt(d, s)
+		require.NoError(t, err, name)
+		require.Empty(t, describeHarshSettings(s), name)
+		require.Empty(t, s.Cluster.Settings, name)
+		require.Zero(t, s.Cluster.UnevenLinks, name)
+	}
+}
