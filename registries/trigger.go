@@ -25,8 +25,6 @@ const (
 	OverlappingRestarts Condition = "restarts that overlap other outages"
 	// CutOffSubscribers are those at a node that reaches no majority, to the end of a run.
 	CutOffSubscribers Condition = "subscribers at a node that stays without a majority"
-	// CutOffLeadersInTours are cuts that may separate a leader from its followers, in a run of several episodes.
-	CutOffLeadersInTours Condition = "tours that cut off a leader"
 	// WrongClocks are all faults of clocks.
 	WrongClocks Condition = "wrong clocks"
 	// BitRot damages a node's files.

@@ -12,9 +12,6 @@ var triggers = []registries.Trigger{
 	// A watch at a server without a quorum is silent, although that server may list newer values. Its consumer may be
 	// on another server, and nats.go retries without an error. See docs/findings/nats-isolated-watch.json.
 	{Bug: "nats#isolated-watch", Condition: registries.CutOffSubscribers},
-	// A former leader needs 2 s for each entry that it could not commit. That may last into a tour's next episode,
-	// where the delay no longer has the sign of this bug.
-	{Bug: "nats#catch-up", Condition: registries.CutOffLeadersInTours},
 	// After damage on one server, reads lack acknowledged writes.
 	{Bug: "nats#7549", Condition: registries.BitRot},
 	// After a peer's removal and power cuts, servers discard committed entries. The report is only similar.

@@ -17,33 +17,22 @@ import (
 type aiming struct {
 	moments func(*Entry) *[]Moment
 	aim     func(*Search, Case, Moment, *rand.Rand) (branch, bool)
-	// branches is the number of variations that share a trunk.
-	branches int
 }
+
+// branchesOfTrunk is the number of variations that share a trunk.
+const branchesOfTrunk = 3
 
 var (
-	atEvents = aiming{func(e *Entry) *[]Moment { return &e.Moments }, (*Search).aimAtEvent, 3}
-	atDelays = aiming{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay, 3}
-	atCalls  = aiming{func(e *Entry) *[]Moment { return &e.Calls }, (*Search).aimAtCall, 12}
-	aimings  = []aiming{atEvents, atDelays, atCalls}
+	atEvents = aiming{func(e *Entry) *[]Moment { return &e.Moments }, (*Search).aimAtEvent}
+	atDelays = aiming{func(e *Entry) *[]Moment { return &e.Delays }, (*Search).aimAtDelay}
+	aimings  = []aiming{atDelays, atEvents}
 )
-
-// callAiming returns atCalls, with fewer forks for a Registry. There they find the least for their time.
-func (s Space) callAiming() aiming {
-	a := atCalls
-	if s.isRegistry() {
-		a.branches = 3
-	}
-	return a
-}
 
 // targets holds the passed runs from which a search can fork, with the moments that it may aim at.
 type targets struct {
 	parents []Entry
 	// offered counts the parents with each label, and tried the runs that were aimed at it.
 	offered, tried map[string]int
-	// calls counts the tries at all sites with the same call and function.
-	calls map[string]int
 }
 
 // firstParents is how many runs are kept for the sake of one label. Each try makes room for another.
@@ -53,9 +42,6 @@ const firstParents = 4
 func (t *targets) add(e Entry) {
 	if e.Target != "" {
 		t.tried[e.Target]++
-		if e.Survey {
-			t.calls[withoutStack(e.Target)]++
-		}
 	}
 	if e.Failure != nil {
 		return
@@ -63,11 +49,7 @@ func (t *targets) add(e Entry) {
 	parent, needed := Entry{Case: e.Case}, false
 	for _, a := range aimings {
 		for _, m := range *a.moments(&e) {
-			room := firstParents + t.tried[m.Label]
-			if e.Survey && e.Target != "" {
-				room = 1 // keep a fork only for sites that no parent offers, or rounds would have few branches
-			}
-			if t.offered[m.Label] < room {
+			if t.offered[m.Label] < firstParents+t.tried[m.Label] {
 				*a.moments(&parent), needed = append(*a.moments(&parent), m), true
 				t.offered[m.Label]++
 			}
@@ -79,10 +61,10 @@ func (t *targets) add(e Entry) {
 }
 
 // weight is a moment's share of the weight of its label. All labels begin with the same weight, however common they
-// are, and it falls with each try. A function with many callers has many sites, so their tries count for each other.
+// are, and it falls with each try.
 func (t *targets) weight(m Moment) float64 {
 	tries := 1 + t.tried[m.Label]
-	return 1 / float64(tries*tries*t.offered[m.Label]*(1+t.calls[withoutStack(m.Label)]))
+	return 1 / float64(tries*tries*t.offered[m.Label])
 }
 
 // attempts is how many faults are drawn for a moment before it is given up.
@@ -90,10 +72,10 @@ const attempts = 16
 
 // vary returns variations of a run of the corpus. Each aims a fault at a moment. The sorts take turns: the moments are
 // of the first sort, from that turn on, of which the corpus has any.
-func (s *Search) vary(turn int, random *rand.Rand, sorts ...aiming) (r round) {
+func (s *Search) vary(turn int, random *rand.Rand) (r round) {
 	t := &s.corpus.targets
-	for i := 0; i < len(sorts) && len(r.branches) == 0; i++ {
-		a := sorts[(turn+i)%len(sorts)]
+	for i := 0; i < len(aimings) && len(r.branches) == 0; i++ {
+		a := aimings[(turn+i)%len(aimings)]
 		parent := search.Weighted(random, t.parents, func(e Entry) (sum float64) {
 			for _, m := range *a.moments(&e) {
 				sum += t.weight(m)
@@ -108,9 +90,9 @@ func (s *Search) vary(turn int, random *rand.Rand, sorts ...aiming) (r round) {
 // branches aims at different moments of a parent, and returns the variations in the order in which they leave it.
 func (s *Search) branches(parent Entry, a aiming, random *rand.Rand) (all []branch) {
 	left := slices.DeleteFunc(slices.Clone(*a.moments(&parent)), parent.Case.awaitsWriteAt)
-	for len(left) > 0 && len(all) < a.branches {
+	for len(left) > 0 && len(all) < branchesOfTrunk {
 		m := search.Weighted(random, left, s.corpus.targets.weight)
-		left = slices.DeleteFunc(left, func(o Moment) bool { return withoutStack(o.Label) == withoutStack(m.Label) })
+		left = slices.DeleteFunc(left, func(o Moment) bool { return o.Label == m.Label })
 		for range attempts {
 			if b, possible := a.aim(s, parent.Case, m, random); possible {
 				b.Target = m.Label
@@ -133,7 +115,7 @@ func (c Case) awaitsWriteAt(m Moment) bool {
 
 // aimAtEvent returns a variation with a fault at a node just after it has logged an event.
 func (s *Search) aimAtEvent(parent Case, m Moment, random *rand.Rand) (branch, bool) {
-	p := s.plannerAt(parent, m.At, random)
+	p := s.planner(parent.before(m.At), random)
 	at := m.At.Truncate(time.Millisecond) + seeded.Pick[time.Duration](random, 1, 3, 30)*time.Millisecond
 	kind := p.Kinds[0]
 	if !p.Inject(at, kind, scenarios.Node(m.Node)) {

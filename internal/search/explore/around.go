@@ -70,8 +70,8 @@ func (g *Generator) Next(number int, random *rand.Rand) Case {
 		return g.space.drawApplications(number, random)
 	}
 	s := g.search()
-	if c, isSpecial := s.specialIn(s.turnOf(number), random); isSpecial {
-		return c
+	if t := s.turnOf(number); t.kind == specialRound {
+		return s.special(t.number, random)
 	}
 	return g.Draw(random)
 }

@@ -40,20 +40,11 @@ func TestVariationsAroundAMomentAreValid(t *testing.T) {
 
 func TestAGeneratorDrawsEachSpecialCase(t *testing.T) {
 	g, random := Generator{roles: []scenarios.Role{scenarios.Any}}, rand.New(rand.NewPCG(1, 1))
-	var kinds []string
-	for _, kind := range specials {
-		if kinds = append(kinds, kind.name); len(kinds)%nodeTourEvery == nodeTourEvery-1 {
-			kinds = append(kinds, tourCase)
+	for number, left := 0, nodeSpecials; len(left) > 0; number++ {
+		if c := g.Next(number, random); c.Special != "" {
+			require.Equal(t, left[0].name, c.Special)
+			require.NoError(t, g.Around(c, c.Until, random).Scenario.Validate())
+			left = left[1:]
 		}
-	}
-	for number, kind := range kinds {
-		if between := g.Next(number*2, random); usualCycle[number%len(usualCycle)].kind == partialRound {
-			require.Equal(t, partialCase, between.Special)
-		} else {
-			require.Empty(t, between.Special)
-		}
-		c := g.Next(number*2+1, random)
-		require.Equal(t, kind, c.Special)
-		require.NoError(t, g.Around(c, c.Until, random).Scenario.Validate())
 	}
 }

@@ -138,3 +138,18 @@ func (c *Case) withResetsAfterLongCuts(plan scenarios.Plan) (with scenarios.Plan
 	}
 	return with
 }
+
+// resets returns the steps that reset all connections between nodes.
+func (c *Case) resets(at time.Duration) (steps scenarios.Plan) {
+	for node := 1; node < c.Scenario.Cluster.Nodes; node++ {
+		reset := scenarios.ResetConnections(scenarios.Side(scenarios.Node(node)), scenarios.Side(scenarios.Others))
+		steps = append(steps, scenarios.At(at, reset))
+	}
+	return steps
+}
+
+// followsReset reports whether a plan's step comes at the same time as a reset just before it.
+func followsReset(plan scenarios.Plan, step int) bool {
+	previous := plan[max(step-1, 0)]
+	return previous.Fault.Kind == run.KindReset && previous.At == plan[step].At
+}

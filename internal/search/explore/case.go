@@ -199,19 +199,14 @@ type Case struct {
 	Single bool `json:"single,omitempty"`
 	// Background holds faults that excuse nothing. The scenario's plan has them too; see withBackground.
 	Background scenarios.Plan `json:"background,omitempty"`
-	// Resets is set if the connections between nodes are reset during cuts; see withResets.
-	Resets bool `json:"resets,omitempty"`
 	// Volatile is set if the drawn settings promise nothing in a power cut, so the case has none.
 	Volatile bool `json:"volatile,omitempty"`
 	// Unpromised names the properties that the case does not expect, only because of its present plan.
 	Unpromised []verdict.Property `json:"unpromised,omitempty"`
-	// Survey is set if the run lists its call sites; see drawSurvey.
-	Survey bool `json:"survey,omitempty"`
 	// Fuzz is set if the clients only send generated requests; see drawFuzz and drawModeled.
 	Fuzz bool `json:"fuzz,omitempty"`
-	// Runbook is set if the plan changes the members as a runbook or a tour does. Such a case is not varied.
-	Runbook bool `json:"runbook,omitempty"`
-	// Special names the kind of special case that this is, or is varied from. It is empty for an ordinary case.
+	// Special names the kind of special case, or the family, that this is or is varied from. It is empty for an
+	// ordinary case.
 	Special string `json:"special,omitempty"`
 	// Allowed says when faults may occur and of which kinds, for a case of a store. It is nil for other cases.
 	Allowed *scenarios.Draw `json:"hunt,omitempty"`

@@ -14,8 +14,6 @@ type Entry struct {
 	Moments []Moment `json:"moments,omitempty"`
 	// Delays is a sample of the moments at which a goroutine was delayed.
 	Delays []Moment `json:"delays,omitempty"`
-	// Calls holds one system call at each site, if the case is a survey.
-	Calls []Moment `json:"calls,omitempty"`
 	// Coverage holds the probes that the run reached. A search drops those that it knew before.
 	Coverage Coverage `json:"coverage,omitzero"`
 	// Held are the properties that hold, and Undecided are the properties with nothing to check.
@@ -113,7 +111,7 @@ type corpus struct {
 func newCorpus() *corpus {
 	c := &corpus{
 		Search: search.New(domain{}), calmRuns: map[string]int{},
-		targets: targets{offered: map[string]int{}, tried: map[string]int{}, calls: map[string]int{}},
+		targets: targets{offered: map[string]int{}, tried: map[string]int{}},
 		counted: Progress{
 			Held: map[verdict.Property]int{}, Unpromised: map[verdict.Property]int{},
 			Excused: map[verdict.Tolerance]int{}, ExcusedRequests: map[string]int{},

@@ -14,14 +14,10 @@ import (
 type domain struct{}
 
 func (domain) Summarize(e Entry) search.Summary[Case] {
-	s := search.Summary[Case]{
-		Case: e.Case, Features: e.Features, Failed: e.Failure != nil,
-		Variable: len(e.Moments)+len(e.Calls) > 0, Imported: e.Taken,
+	return search.Summary[Case]{
+		Case: e.Case, Features: e.Features, Traits: traitsOf(e.Case), Failed: e.Failure != nil,
+		Variable: len(e.Moments) > 0, Imported: e.Taken,
 	}
-	if !e.Survey { // surveys are many, and would make their few kinds of faults look well tried
-		s.Traits = traitsOf(e.Case)
-	}
-	return s
 }
 
 // SameFailure compares two failures by their causes if both have one, and otherwise by their text.
@@ -53,12 +49,6 @@ func (domain) CheckEntry(e Entry) error {
 				m.Node, m.At, e.Until)
 		}
 	}
-	for _, m := range e.Calls {
-		if !e.callable(m.At) || m.Node < 1 || m.Node > e.Scenario.Cluster.Nodes || m.Label == "" {
-			return fmt.Errorf("invalid call of node %d at %v; it needs a site, a node of a survey and a time before %v",
-				m.Node, m.At, e.load().Stop)
-		}
-	}
 	return nil
 }
 
@@ -85,3 +75,6 @@ func (c *Case) validate() error {
 	}
 	return s.Validate()
 }
+
+// maxNodes is the size of the largest cluster of a case, including the cases of earlier releases.
+const maxNodes = 7

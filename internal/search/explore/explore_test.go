@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -297,7 +298,7 @@ func FuzzJournal(f *testing.F) {
 			return
 		}
 		for turn := range aimings {
-			(&Search{corpus: c}).vary(turn, rand.New(rand.NewPCG(1, 1)), aimings...)
+			(&Search{corpus: c}).vary(turn, rand.New(rand.NewPCG(1, 1)))
 		}
 	})
 }
@@ -400,4 +401,17 @@ func judged(t *testing.T, c Case) map[verdict.Property]verdict.Verdict {
 		verdicts[v.Property] = v
 	}
 	return verdicts
+}
+
+func TestACaseOfAnotherBuildStillHitsItsFunction(t *testing.T) {
+	for _, call := range []string{"sync in storage.syncFolder@00000000", "sync in nothing@00000000"} {
+		entry, err := opened(t, t.TempDir()).Try(t.Context(), small(scenarios.Plan{
+			scenarios.At(6*time.Second, scenarios.Kill(scenarios.Node(2))),
+			scenarios.At(7*time.Second, scenarios.Restart(scenarios.Victims)),
+			scenarios.At(7*time.Second, scenarios.StallCall(scenarios.Node(2), call, time.Second)),
+		}, writers))
+		require.NoError(t, err)
+		require.NotContains(t, entry.Scenario.Plan[2].Fault.Call, "@")
+		require.Equal(t, strings.Contains(call, "nothing"), entry.missed, call)
+	}
 }

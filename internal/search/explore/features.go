@@ -25,16 +25,19 @@ var Sorts = []string{
 // elected is the label of the event that a node logs when it becomes the leader.
 const elected = run.EventRaftState + " leader"
 
-// Moment is a time at which a node logged something, made a system call, or had a goroutine delayed.
+// Moment is a time at which a node logged something, or had a goroutine delayed.
 type Moment struct {
 	At time.Duration `json:"at_ns"`
 	// Node is the node's number, from 1.
 	Node int `json:"node"`
-	// Label is the kind of log line, or the site of the call or the delay.
+	// Label is the kind of log line, or the site of the delay.
 	Label string `json:"label"`
 	// For is the length of the delay.
 	For time.Duration `json:"for_ns,omitempty"`
 }
+
+// unvaried are the kinds of cases whose load depends on their plan. Only the corpora of earlier releases have tours.
+var unvaried = []string{runbookCase, modeledCase, applicationCase, "tour"}
 
 // observe sets the features of the entry's run, and the moments at which a fault could be aimed.
 func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
@@ -50,7 +53,7 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 			events = append(events, search.Event{At: line.T, Machine: node, Label: label, Notable: notable(label)})
 		}
 	}
-	varies := !e.Survey && !e.Runbook && e.Special != modeledCase && e.Special != applicationCase
+	varies := !slices.Contains(unvaried, e.Special)
 	injectable := func(event search.Event) bool {
 		return varies && event.At >= e.from() && event.At+search.JustAfter < e.Until &&
 			!leaving(in.Plan, event.Machine, event.At)
@@ -60,7 +63,6 @@ func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
 		e.Moments = append(e.Moments, Moment{At: event.At, Node: node, Label: event.Label})
 	}
 	stage := ended.Stage().(*simulated.Stage)
-	e.Calls = sampleCalls(e.Case, stage, nodes)
 	e.Features = append(search.Features(in, events), newCode(stage, e.Coverage)...)
 	slices.Sort(e.Features)
 	e.Features, e.Delays = slices.Compact(e.Features), sampleDelays(in, e.from(), e.Until)

@@ -71,8 +71,7 @@ func (s Space) drawFuzz(together bool, random *rand.Rand) (Case, bool) {
 
 // fuzzUsages are the usages that do not depend on the clients.
 var fuzzUsages = []string{
-	"long faults", "more nodes", "nacos1", "lost answers", "snapshots", "resegmenting", "latency", "sync time",
-	"clock jumps",
+	"long faults", "more nodes", "nacos1", "snapshots", "resegmenting", "latency", "sync time", "clock jumps",
 }
 
 // drawScripts returns the clients of a fuzz case. Its sequences overlap, and several use the same instances.

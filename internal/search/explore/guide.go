@@ -37,8 +37,8 @@ func (s *Search) next(number int, random *rand.Rand) round {
 		return round{trunk: space.provoke(s.options.Seed + uint64(number))}
 	}
 	t := s.turnOf(number)
-	if c, isSpecial := s.specialIn(t, random); isSpecial {
-		return round{trunk: c}
+	if t.kind == specialRound {
+		return round{trunk: s.special(t.number, random)}
 	}
 	c := s.fresh(random)
 	if t.inStore {
@@ -55,19 +55,6 @@ func (s *Search) next(number int, random *rand.Rand) round {
 	return s.guided(t, c, random)
 }
 
-// specialIn returns the special case of a turn, or false if the turn has an ordinary one.
-func (s *Search) specialIn(t turn, random *rand.Rand) (Case, bool) {
-	switch t.kind {
-	case specialRound:
-		return s.special(t.number, random), true
-	case partialRound:
-		return s.specialNamed(partialCase, random), true
-	case tourRound:
-		return s.specialNamed(tourCase, random), true
-	}
-	return Case{}, false
-}
-
 // race returns a case with preemption as its only fault, beginning with the one that was drawn.
 func (s *Search) race(c Case, random *rand.Rand) Case {
 	for range attempts {
@@ -81,23 +68,14 @@ func (s *Search) race(c Case, random *rand.Rand) Case {
 	return preemptAlone(c, random)
 }
 
-// guided plans a turn with the help of the corpus. It runs the drawn case if the corpus has nothing to vary, or the
-// system has no surveys.
+// guided plans a turn with the help of the corpus. It runs the drawn case if the corpus has nothing to vary.
 func (s *Search) guided(t turn, drawn Case, random *rand.Rand) round {
 	space := s.options.Space
 	switch t.kind {
 	case calmRound:
 		return round{trunk: s.calm(random)}
-	case surveyRound:
-		if survey, possible := space.drawSurvey(random); possible {
-			return round{trunk: s.improve(survey, random)}
-		}
-	case callsRound:
-		if varied := s.vary(0, random, space.callAiming()); len(varied.branches) > 0 {
-			return varied
-		}
 	case momentsRound:
-		if varied := s.vary(t.number, random, atDelays, atEvents); len(varied.branches) > 0 {
+		if varied := s.vary(t.number, random); len(varied.branches) > 0 {
 			return varied
 		}
 	default:

@@ -92,7 +92,7 @@ func TestARareLabelGetsAsManyTriesAsACommonOne(t *testing.T) {
 	}
 	require.Len(t, s.corpus.targets.parents, firstParents+10)
 	for turn := range 110 {
-		for _, b := range s.vary(turn, random, aimings...).branches {
+		for _, b := range s.vary(turn, random).branches {
 			require.NoError(t, s.corpus.Record([]Entry{{Case: b.Case}}))
 		}
 	}

@@ -16,8 +16,6 @@ type planner struct {
 	scenarios.Planner
 	// preemption holds the case's steps that the Planner does not see.
 	preemption scenarios.Plan
-	// later holds the steps after the Planner's Until.
-	later scenarios.Plan
 }
 
 // planner returns a planner with a swarm of the kinds of faults that suit a case.
@@ -28,23 +26,15 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		ports = d.Server.Ports
 	}
 	intensity := scenarios.Strong
-	suits := func(kind run.Kind) bool {
-		// The later episodes of a tour name its members.
-		changesMembers := mayChangeMembers(scenarios.Step{Fault: scenarios.Fault{Kind: kind}})
-		upsetsTour := c.Special == tourCase && (changesMembers || kind == run.KindStaleResolver)
-		return s.suits(&c, kind) && !upsetsTour
-	}
+	suits := func(kind run.Kind) bool { return s.suits(&c, kind) }
 	if c.Allowed != nil {
 		intensity, suits, ports = scenarios.Extreme, c.allows, nil
 	}
-	kinds := c.withCuts(scenarios.Swarm(random, suits))
+	kinds := scenarios.Swarm(random, suits)
 	if c.Fuzz && c.Seed%4 < 2 { // other cases can afford few changes of the members, and judge little during one
 		kinds = append(kinds[:min(len(kinds), 2)], scenarios.Swarm(random, func(kind run.Kind) bool {
 			return suits(kind) && (kind.Family() == run.MembershipFamily || kind == run.KindWipeDisk)
 		})...)
-	}
-	if c.Survey {
-		kinds = surveyFaults
 	}
 	if !c.isCluster() {
 		roles = []scenarios.Role{scenarios.Any}
@@ -55,17 +45,7 @@ func (s Space) planner(c Case, roles []scenarios.Role, random *rand.Rand) *plann
 		Nodes: c.Scenario.Cluster.Nodes, Until: c.Until, SlowTimers: c.slow(), Ports: ports, Plan: c.foreground(),
 		Bursts: c.slow() && random.IntN(5) < 3, CutsClients: d.Server.Is(system.AnyNode), Stretch: c.Stretch,
 		HalfOpenCuts: c.Allowed == nil,
-	}, preemption, nil}
-}
-
-// plannerAt returns a planner that keeps the steps of a case up to a time.
-func (s *Search) plannerAt(parent Case, at time.Duration, random *rand.Rand) *planner {
-	p := s.planner(parent.before(at), random)
-	if parent.Special == tourCase {
-		p.Until, p.later = parent.splitTour(at)
-		p.SlowTimers = false
-	}
-	return p
+	}, preemption}
 }
 
 // suits reports whether a kind of fault suits a case and its system.
@@ -109,8 +89,7 @@ func (p *planner) finish(from time.Duration) Case {
 		p.injectSingle(from)
 		from = c.Until
 	}
-	plan := append(p.Finish(from), p.later...)
-	plan = p.space.spare(&c, c.withStanding(c.withBackground(c.withResets(plan))))
+	plan := p.space.spare(&c, c.withStanding(c.withBackground(p.Finish(from))))
 	c.Scenario.Plan, c.Scenario.Cluster.Spares = plan.With(p.preemption), 0
 	if run.AnyHas(c.Scenario.Plan.Kinds(), run.StartsSpares) {
 		c.Scenario.Cluster.Spares = 1
@@ -123,4 +102,12 @@ func (p *planner) finish(from time.Duration) Case {
 func (p *planner) branch(parent Case, leaves, from time.Duration) (branch, bool) {
 	c := p.finish(from)
 	return branch{c, leaves + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario)
+}
+
+// classOf is like scenarios.ClassOf, but also counts bridges and rings as cuts. No swarm selects them.
+func classOf(kind run.Kind) string {
+	if kind == run.KindBridge || kind == run.KindMajorityRing {
+		return "cut"
+	}
+	return scenarios.ClassOf(kind)
 }

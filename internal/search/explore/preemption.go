@@ -100,7 +100,7 @@ func oneForEachLabel(all []Moment, random *rand.Rand) (sample []Moment) {
 // if that is impossible. The fault comes late in the delay, when the other goroutines have got furthest.
 func (s *Search) aimAtDelay(parent Case, m Moment, random *rand.Rand) (branch, bool) {
 	kind, at := seeded.Pick(random, run.KindCrash, run.KindKill), m.At+m.For-m.For/8
-	p := s.plannerAt(parent, m.At, random)
+	p := s.planner(parent.before(m.At), random)
 	if !parent.allows(kind) || !p.Inject(at, kind, scenarios.Node(m.Node)) {
 		return branch{}, false
 	}

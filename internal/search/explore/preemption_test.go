@@ -20,7 +20,8 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 	for number := range 300 {
 		plain := dry(Options{Unguided: true, Space: Space{Preempting: scenarios.PreemptNone}}).planned(number).trunk
 		for _, runs := range []scenarios.Preempting{scenarios.PreemptSome, scenarios.PreemptAll} {
-			c := dry(Options{Unguided: true, Space: Space{Preempting: runs}}).planned(number).trunk
+			s := dry(Options{Unguided: true, Space: Space{Preempting: runs}})
+			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			preemption, others := c.Scenario.Plan.SplitPreemption()
 			if len(preemption) == 0 {
@@ -30,7 +31,7 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 			preempted[runs]++
 			require.Positive(t, c.Scenario.Load.Lockstep)
 			require.GreaterOrEqual(t, c.rate(), plain.rate())
-			if number%6 == 5 || runs == scenarios.PreemptAll && number%2 == 1 {
+			if s.turnOf(number).kind == raceRound {
 				require.Empty(t, others)
 				alone++
 			} else {
@@ -39,8 +40,8 @@ func TestPreemptionChangesNoOtherDraw(t *testing.T) {
 		}
 	}
 	require.Equal(t, 300, preempted[scenarios.PreemptAll])
-	require.InDelta(t, 50+250/3, preempted[scenarios.PreemptSome], 25)
-	require.Equal(t, 50+150, alone)
+	require.InDelta(t, 37+263/3, preempted[scenarios.PreemptSome], 25)
+	require.Equal(t, 37+150, alone)
 }
 
 func TestVariationsKeepTheirPreemption(t *testing.T) {

@@ -39,10 +39,7 @@ func casesOf(t *testing.T, d system.Description, count int) (all []Case) {
 
 func TestASearchDrawsAllThatADriverOffers(t *testing.T) {
 	slow.Test(t, "it draws 600 cases")
-	common := []string{
-		"one node", "short lease", "store", "store burst", "store timer", "burst", "lease timer", "election timer",
-		"retention timer", "catch-up", "store catch-up",
-	}
+	common := []string{"one node", "short lease", "store", "store burst", "store timer", "store catch-up"}
 	for registry, own := range map[registries.Registry][]string{
 		etcd.Registry{}: {
 			"new leases", "leaderless watches", "no keepalives", "impatient keepalives", "reads through the leader",
@@ -111,52 +108,31 @@ func TestARegistryIsAlsoUsedAsAStore(t *testing.T) {
 }
 
 func TestFaultsEndJustBeforeAndJustAfterEachTimer(t *testing.T) {
-	slow.Test(t, "it draws 1,800 cases")
-	for _, registry := range []registries.Registry{etcd.Registry{}, nats.Registry{}, consul.Registry{}} {
-		d := system.Registry(registry, "")
-		g := Generator{space: Space{Registry: registry, described: &d}}
-		random := rand.New(rand.NewPCG(1, 1))
-		for name, of := range map[string]timer{"election": election, "lease": lease, "retention": retention} {
-			var below, above, hangs bool
-			for range 100 {
-				c, possible := drawTimed(retainingMix, of)(g.search(), random)
-				if !possible { // etcd keeps its history for ever, unless that setting is drawn
-					continue
-				}
-				plan := c.foreground()
-				length := endOf(plan) - plan[0].At
-				if plan[0].Fault.Kind == run.KindSlowDisk {
-					length = plan[0].Fault.Delay
-					hangs = true
-				}
-				factor := float64(length) / float64(of(fit.DeadlinesOf(d, c.Scenario)))
-				require.InDelta(t, 1.15, factor, 0.351, c.Scenario.Text())
-				below = below || factor < 1
-				above = above || factor > 1
-			}
-			require.Equal(t, [3]bool{true, true, true}, [3]bool{below, above, hangs}, "%s of %s", name, d.Server.Name)
-		}
-	}
-}
-
-func TestRetentionCasesHaveWatchersThatReturnInTime(t *testing.T) {
-	slow.Test(t, "it draws 60 cases")
-	s := dry(Options{Space: Space{Registry: nats.Registry{}}})
+	d := system.Registry(etcd.Registry{}, "")
+	s := dry(Options{Space: Space{Registry: etcd.Registry{}, described: &d}})
 	random := rand.New(rand.NewPCG(1, 1))
-	watched := 0
-	for range 60 {
-		c := s.specialNamed("retention timer", random)
-		if c.Special == "" || !c.variety().Watchers {
+	var below, above, hangs bool
+	for range 100 {
+		c, possible := s.drawTimedStore(random)
+		if !possible {
 			continue
 		}
-		watched++
-		require.Contains(t, c.Scenario.Expect, verdict.Pushed)
-		require.LessOrEqual(t, c.settled()-c.Scenario.Plan[0].At, c.load().MarkerTTL)
-		for _, kind := range s.planner(c, random).Kinds {
-			require.NotEqual(t, run.ClockFamily, kind.Family(), "a variation must not end a marker early")
+		plan := c.Scenario.Plan
+		length := endOf(plan) - plan[0].At
+		if plan[0].Fault.Kind == run.KindSlowDisk {
+			length = plan[0].Fault.Delay
+			hangs = true
 		}
+		deadlines := fit.DeadlinesOf(d, c.Scenario)
+		timers := []time.Duration{deadlines.Election, 4 * deadlines.Election, deadlines.Lease}
+		timers = slices.DeleteFunc(timers, func(timer time.Duration) bool {
+			return length < timer*79/100 || length > timer*151/100
+		})
+		require.NotEmpty(t, timers, c.Scenario.Text())
+		below = below || length < slices.Min(timers)
+		above = above || length > slices.Max(timers)
 	}
-	require.InDelta(t, 20, watched, 15)
+	require.Equal(t, [3]bool{true, true, true}, [3]bool{below, above, hangs})
 }
 
 // triggered returns the conditions that some of the cases have.

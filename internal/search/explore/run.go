@@ -6,6 +6,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"strings"
 
 	"muster/checker"
 	"muster/checker/knownfile"
@@ -68,7 +69,7 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 }
 
 func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
-	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None, CallSites: c.Survey})
+	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
 	c.Scenario.Known = s.options.Known
 	return scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: folder}.Begin(ctx, stage)
 }
@@ -177,4 +178,24 @@ func failureOf(v verdict.Verdict, made run.Run) *Failure {
 		Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
 		Incident: signature.Of(v).Incident, TraceHash: made.TraceHash,
 	}
+}
+
+// missedCall reports whether an aimed fault of the case never met its call in a run.
+func (c *Case) missedCall(ran run.Plan) bool {
+	for i, step := range c.Scenario.Plan {
+		if step.Fault.Call != "" && !step.Fault.Optional && i < len(ran.Injections) && !ran.Injections[i].HadEffect {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutStacks returns the case with faults that match any call in the functions of their sites.
+func (c *Case) withoutStacks() Case {
+	wider := *c
+	wider.Scenario.Plan = slices.Clone(c.Scenario.Plan)
+	for i, step := range c.Scenario.Plan {
+		wider.Scenario.Plan[i].Fault.Call, _, _ = strings.Cut(step.Fault.Call, "@")
+	}
+	return wider
 }

@@ -14,6 +14,9 @@ import (
 // A drawn plan changes the members at most once, because a second change could destroy the majority. A runbook makes
 // several changes as an operator would: it keeps a majority running for each, and lets the cluster settle after it.
 
+// runbookCase is the Case.Special of a runbook.
+const runbookCase = "runbook"
+
 const (
 	// runbookSteps is the number of changes in a runbook.
 	runbookSteps = 3
@@ -51,7 +54,8 @@ func (s Space) drawRunbook(random *rand.Rand) (Case, bool) {
 		c.Until, c.Standing, c.Scenario.Cluster.Nodes = at, &victim, nodes
 		c.load().Stop = c.settled() + judgedFor
 	})
-	c.Runbook, c.Background, c.Scenario.Cluster.Spares = true, nil, r.last-nodes
+	c.Background = nil
+	c.Scenario.Cluster.Spares = r.last - nodes
 	if random.IntN(2) == 0 { // a new file of members then seems older than the last
 		r.plan = r.plan.With(scenarios.Plan{
 			scenarios.At(faultsFrom, scenarios.ClockJump(scenarios.Others, -time.Hour)),
@@ -131,4 +135,19 @@ func (r *runbook) join() scenarios.Role {
 
 func (r *runbook) add(at time.Duration, f scenarios.Fault) {
 	r.plan = append(r.plan, scenarios.At(at, f))
+}
+
+// light has a few slow clients of both kinds, for a case that lasts for minutes. It keeps the case's frame.
+var light = mix{1, map[string]int{
+	"long faults": 0, "single fault": 0, "more nodes": 0, "standing fault": 0, "long aftermath": 0, "logins": 0,
+	"providers": 100, "writers": 100, "low rate": 100, "watchers": 30, "snapshots": 50,
+	"shared services": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "administration": 0, "ballast": 0,
+	"visitors": 0, "silences": 20, "early stop": 0,
+}}
+
+// drawLight draws the light clients for a frame, and lets the observers poll as rarely as judgedFor allows.
+func (s Space) drawLight(random *rand.Rand, frame func(*Case)) (Case, bool) {
+	c, valid := s.drawFrom(light, random, frame)
+	c.load().ObserveInterval = rareObservations
+	return c, valid
 }

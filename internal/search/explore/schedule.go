@@ -3,7 +3,6 @@ package explore
 import (
 	"slices"
 
-	"muster/internal/runner/system"
 	"muster/scenarios"
 )
 
@@ -13,9 +12,8 @@ type roundKind int
 const (
 	// drawRound draws a case, and usually improves its faults.
 	drawRound roundKind = iota
-	// surveyRound runs a case that lists its call sites, and callsRound aims faults at the sites of such a run.
-	surveyRound
-	callsRound
+	// trialRound runs the next trial of the catalog's families.
+	trialRound
 	// momentsRound aims faults at the events or the delayed goroutines of a run in the corpus.
 	momentsRound
 	// raceRound has preemption as its only fault. Other faults keep a cluster from working for much of a run, and many
@@ -23,10 +21,6 @@ const (
 	raceRound
 	// calmRound has no faults, and shows what the load alone reaches.
 	calmRound
-	// partialRound and tourRound run a partial partition and a tour. Unlike the cases of a specialRound, these need no
-	// audits.
-	partialRound
-	tourRound
 	// specialRound runs the next case of special.go.
 	specialRound
 )
@@ -36,25 +30,29 @@ type turn struct {
 	kind roundKind
 	// inStore is set if the drawn case uses the registry as a store.
 	inStore bool
-	// number counts the earlier special rounds for a specialRound, and otherwise the earlier cycles.
+	// number counts the earlier turns of this kind.
 	number int
 }
 
-// usualCycle is the order of the ordinary rounds, which repeats. The partial partition comes early, so that a short
-// search has one.
+// usualCycle is the order of the rounds, which repeats. Trials are many and cheap. The first comes late enough that a
+// search of a few runs makes no survey.
 var usualCycle = []turn{
 	{kind: drawRound},
+	{kind: specialRound},
 	{kind: drawRound},
-	{kind: callsRound},
-	{kind: partialRound},
-	{kind: surveyRound},
+	{kind: specialRound},
 	{kind: raceRound},
+	{kind: trialRound},
 	{kind: momentsRound},
+	{kind: trialRound},
 	{kind: drawRound},
-	{kind: callsRound},
-	{kind: tourRound},
+	{kind: trialRound},
+	{kind: specialRound},
+	{kind: trialRound},
 	{kind: calmRound},
+	{kind: trialRound},
 	{kind: raceRound},
+	{kind: trialRound},
 }
 
 // racesCycle replaces usualCycle in a search with preemption in every run. Such a search has no special rounds, which
@@ -62,66 +60,44 @@ var usualCycle = []turn{
 var racesCycle = []turn{
 	{kind: drawRound},
 	{kind: raceRound},
-	{kind: callsRound, inStore: true},
+	{kind: drawRound, inStore: true},
 	{kind: raceRound, inStore: true},
-	{kind: surveyRound},
+	{kind: drawRound},
 	{kind: raceRound},
 	{kind: momentsRound, inStore: true},
-	{kind: raceRound, inStore: true},
-	{kind: callsRound},
-	{kind: raceRound},
-	{kind: drawRound, inStore: true},
 	{kind: raceRound, inStore: true},
 }
 
 // calmCycles are the cycles that keep their calmRound. Such rounds find few bugs, so most come late.
 var calmCycles = []int{0, 7, 11, 15, 23, 31}
 
-// turnOf returns the turn of a round. Rounds come in groups: an ordinary one, and then the special ones.
+// turnOf returns the turn of a round.
 func (s *Search) turnOf(round int) turn {
-	specials := s.specialsInGroup()
-	group := round / (1 + specials)
-	if position := round % (1 + specials); position > 0 {
-		return turn{kind: specialRound, number: group*specials + position - 1}
-	}
 	cycle := usualCycle
 	if s.options.Space.Preempting == scenarios.PreemptAll {
 		cycle = racesCycle
 	}
-	t := cycle[group%len(cycle)]
-	t.number = group / len(cycle)
+	t := cycle[round%len(cycle)]
+	for position, other := range cycle {
+		if other.kind == t.kind {
+			t.number += (round + len(cycle) - 1 - position) / len(cycle)
+		}
+	}
 	if !s.takes(t) {
 		t.kind = drawRound
 	}
 	return t
 }
 
-// specialsInGroup returns how many special rounds follow each ordinary one. Other registries get more of them, and few
-// forks. In a small sample, with seven bugs planted in etcd, special cases failed 9 times a minute, ordinary cases and
-// aimed faults 4 times, and surveys with their forks once.
-func (s *Search) specialsInGroup() int {
-	switch {
-	case !s.hasSpecials():
-		return 0
-	case s.options.Space.system().Server.Is(system.AnyRegistry):
-		return 2
-	}
-	return 1
-}
-
-// takes reports whether the search has an ordinary turn as its cycle lists it.
+// takes reports whether the search has a turn as its cycle lists it.
 func (s *Search) takes(t turn) bool {
-	space := s.options.Space
-	hasPlannedCases := !s.options.Unguided && !space.onlyStore()
 	switch t.kind {
 	case raceRound:
-		return space.Preempting != scenarios.PreemptNone
+		return s.options.Space.Preempting != scenarios.PreemptNone
 	case calmRound:
 		return slices.Contains(calmCycles, t.number)
-	case partialRound:
-		return hasPlannedCases
-	case tourRound:
-		return hasPlannedCases && !s.hasSpecials() // otherwise the special rounds have the tours
+	case specialRound:
+		return s.hasSpecials()
 	}
 	return true
 }

@@ -11,31 +11,24 @@ import (
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries/etcd"
 	"muster/scenarios"
 )
 
 func TestSpecialRoundsTakeTurns(t *testing.T) {
 	marks := map[string]func(*Case) bool{
-		"fuzz":       func(c *Case) bool { return c.Fuzz },
-		modeledCase:  func(c *Case) bool { return c.Scenario.Expect[verdict.Answers] == verdict.Holds },
-		"contest":    func(c *Case) bool { return c.variety().Rivals == 9 },
-		"runbook":    func(c *Case) bool { return c.Runbook },
-		"whole API":  func(c *Case) bool { return len(c.Scenario.Plan) == 0 && c.shares() },
-		tourCase:     func(c *Case) bool { return len(c.load().RollCalls) > 1 },
-		"restart":    func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
-		"crash loop": func(c *Case) bool { return len(c.Scenario.Plan) == 20 && c.writes() },
-		"backlog":    func(c *Case) bool { return c.rate() >= 40 && c.load().Stop < c.Until },
-		"crowd":      func(c *Case) bool { return c.load().EphemeralClients > 256 },
-		partialCase:  func(c *Case) bool { return c.Single && c.foreground()[0].Fault.Kind.Cuts() },
-		"split": func(c *Case) bool {
-			v, at := c.variety(), c.foreground()[0].At
-			return v.QuietFrom < at && at < v.QuietFrom+v.QuietFor && v.QuietFrom+v.QuietFor < c.load().Stop
-		},
+		"fuzz":      func(c *Case) bool { return c.Fuzz },
+		modeledCase: func(c *Case) bool { return c.Scenario.Expect[verdict.Answers] == verdict.Holds },
+		runbookCase: func(c *Case) bool { return c.Standing != nil },
+		"whole API": func(c *Case) bool { return len(c.Scenario.Plan) == 6 && c.shares() },
+		"crowd":     func(c *Case) bool { return c.load().EphemeralClients > 256 },
 	}
 	kindsOf := func(space Space) map[string]int {
 		s, kinds := dry(Options{Space: space}), map[string]int{}
-		const turns = 45 // each of the specials twice, and the tours between them
-		for number := 1; number < 2*turns; number += 2 {
+		for number := range len(nodeSpecials) * len(usualCycle) { // a cycle has three special rounds
+			if s.turnOf(number).kind != specialRound {
+				continue
+			}
 			c := s.planned(number).trunk
 			require.NoError(t, c.validate())
 			requireHealed(t, c)
@@ -46,22 +39,19 @@ func TestSpecialRoundsTakeTurns(t *testing.T) {
 		}
 		return kinds
 	}
-	all := map[string]int{
-		"fuzz": 6, "runbook": 4, "split": 4, "whole API": 2, tourCase: 15, "contest": 2, "restart": 2,
-		"crash loop": 2, "backlog": 2, "crowd": 2,
-	}
+	all := map[string]int{"fuzz": 9, runbookCase: 6, "whole API": 6, "crowd": 3}
 	for _, space := range []Space{{Protocol: model.GRPC}, {Profile: scenarios.Nacos1}} {
 		require.Equal(t, all, kindsOf(space))
 	}
-	all[modeledCase] = 4
+	all[modeledCase] = 6
 	require.Equal(t, all, kindsOf(Space{}))
-	delete(all, "runbook")
+	delete(all, runbookCase)
 	require.Equal(t, all, kindsOf(Space{lacks: []string{membersFlag}}))
-	require.Equal(t, map[string]int{partialCase: 8, tourCase: 7}, kindsOf(Space{AsNacos: true}))
+	require.Empty(t, kindsOf(Space{AsNacos: true}))
 }
 
 func TestMixesNameUsages(t *testing.T) {
-	for _, m := range []mix{checkup, wholeAPI, light, contest, split, backlog, tourMix, crashLoop, crowd, partialMix} {
+	for _, m := range []mix{checkup, wholeAPI, light, crowd} {
 		for name := range m.percents {
 			hasName := func(u usage) bool { return u.name == name }
 			require.True(t, slices.ContainsFunc(slices.Concat(usages, choices), hasName), name)
@@ -108,6 +98,22 @@ func TestARunbookKeepsAMajorityOfTheOldAndTheNewMembers(t *testing.T) {
 			require.Greater(t, 2*voters, before, c.Scenario.Text())
 			if !member || kind == run.KindReplaceNode {
 				running[on[len(on)-1]] = true
+			}
+		}
+	}
+}
+
+func TestOnlyCasesWithSilentClientsExpectExpiry(t *testing.T) {
+	for _, space := range []Space{{}, {Registry: etcd.Registry{}}} {
+		s := dry(Options{Space: space})
+		random := rand.New(rand.NewPCG(1, 1))
+		for number := range 120 {
+			c := s.special(number, random)
+			if number%2 == 0 {
+				c = s.fresh(random)
+			}
+			if c.heartbeats() && c.Allowed == nil && !c.Fuzz {
+				require.Equal(t, c.fallsSilent() || c.hasVisitors(), c.Scenario.Expect[verdict.Expiry] != "", c.Special)
 			}
 		}
 	}

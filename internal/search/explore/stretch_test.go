@@ -40,11 +40,10 @@ func TestCasesFollowThePromises(t *testing.T) {
 
 func TestASearchUsesWhatASystemDeclares(t *testing.T) {
 	everywhere := []string{
-		"providers", "shared services", "lapses", "latency", "split", "restart", tourCase,
-		"large values", "crash loop", "crowd",
+		"providers", "shared services", "lapses", "latency", "whole API", "large values", "crowd",
 	}
 	watching := []string{"consumers", "watchers"}
-	storing := []string{"rivals", "sparse writes", "sync time", "contest", "backlog"}
+	storing := []string{"rivals", "sparse writes", "sync time"}
 	for _, promises := range []systemfile.Promises{
 		{Lease: 15 * time.Second}, {Lease: 90 * time.Second, Watches: true}, {Lease: time.Minute, Persistent: true},
 	} {

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,8 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/system"
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/etcd"
 	"muster/registries/nats"
@@ -102,4 +105,15 @@ func TestRunsWithAVoidPromiseAreCounted(t *testing.T) {
 		require.NoError(t, c.Record([]Entry{e}))
 	}
 	require.Equal(t, map[verdict.Property]int{verdict.Kept: 2, verdict.Spread: 1}, c.progress().Unpromised)
+}
+
+func TestBridgesAndRingsAreSparedLikeOtherCuts(t *testing.T) {
+	silent := system.Registry(etcd.Registry{}, "")
+	silent.Triggers = []registries.Trigger{{Bug: "backoff", Condition: registries.SilentHeal}}
+	for _, cut := range []scenarios.Fault{scenarios.Bridge(scenarios.Any), scenarios.MajorityRing()} {
+		plan := scenarios.Plan{scenarios.At(faultsFrom, cut), scenarios.At(40*time.Second, scenarios.Heal())}
+		c := small(plan, providers)
+		require.True(t, slices.Contains(Space{described: &silent}.spare(&c, plan).Kinds(), run.KindReset), cut.Kind)
+		require.Contains(t, Space{Registry: nats.Registry{}}.unpromisedUnder(&c, plan), verdict.Kept, cut.Kind)
+	}
 }

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -57,13 +56,6 @@ var registryOdds = map[string]float64{
 	"long quiet": 0.3, "long aftermath": 0.3,
 }
 
-// with returns a mix in which some more chances are replaced.
-func (m mix) with(percents map[string]int) mix {
-	m.percents = maps.Clone(m.percents)
-	maps.Copy(m.percents, percents)
-	return m
-}
-
 // chance returns the probability of a usage in a case that it fits.
 func (m mix) chance(u usage) float64 {
 	if percent, replaced := m.percents[u.name]; replaced {
@@ -90,9 +82,6 @@ var usages = []usage{
 	{name: "nacos1", percent: 18, needs: []string{profileFlag, anyProfile}, add: nacos1, in: (*Case).nacos1},
 	{name: "standing fault", percent: 100 / standingEvery, fits: (*Case).isCluster, add: (*Case).drawStanding,
 		in: func(c *Case) bool { return c.Standing != nil }},
-	{name: "lost answers", percent: 30, fits: (*Case).isCluster,
-		add: func(c *Case, _ *rand.Rand) { c.Resets = true },
-		in:  func(c *Case) bool { return c.Resets }},
 
 	{name: "writers", percent: 33, mixes: true, needs: []string{persistence}, add: writers,
 		in: func(c *Case) bool { return c.load().PersistentClients > 0 }},

@@ -10,9 +10,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model"
-	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/scenarios"
 )
 
 func TestUsagesMeetEachOtherAndAreSometimesAbsent(t *testing.T) {
@@ -82,16 +80,4 @@ func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 		require.Nil(t, entry.Failure)
 		require.Empty(t, entry.Undecided)
 	}
-}
-
-func TestResetsPrecedeEachHealOnce(t *testing.T) {
-	c := small(scenarios.Plan{
-		scenarios.At(6*time.Second, scenarios.Isolate(scenarios.Leader)), scenarios.At(9*time.Second, scenarios.Heal()),
-	}, writers)
-	c.Resets = true
-	var kinds []run.Kind
-	for _, step := range c.withResets(c.withResets(c.Scenario.Plan)) {
-		kinds = append(kinds, step.Fault.Kind)
-	}
-	require.Equal(t, []run.Kind{run.KindIsolate, run.KindReset, run.KindReset, run.KindHeal}, kinds)
 }
