@@ -161,7 +161,7 @@ func (c *comparison) run(ctx context.Context, changed *open.System, openCases fu
 	if c.builds, err = c.openBuilds(ctx, changed); err != nil {
 		return err
 	}
-	if c.builds.identical() {
+	if c.builds.identical(ctx) {
 		return c.reportIdentical()
 	}
 	c.began = time.Now()

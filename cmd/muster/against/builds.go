@@ -57,8 +57,10 @@ func (c *comparison) openBuilds(ctx context.Context, changed *open.System) (b bu
 	return b, err
 }
 
-// identical reports whether all runs would be the same on both builds.
-func (b *builds) identical() bool { return len(b.Defects) == 0 && control.Identical(b.base, b.changed) }
+// identical reports whether both builds have the same code.
+func (b *builds) identical(ctx context.Context) bool {
+	return len(b.Defects) == 0 && control.SameProgram(ctx, b.base, b.changed)
+}
 
 // runChanged runs a case on the new build.
 func (b *builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {

@@ -4,6 +4,7 @@ package control
 import (
 	"context"
 	"io"
+	"path"
 	"slices"
 
 	"muster/internal/runner/rerun"
@@ -48,18 +49,35 @@ func find(ctx context.Context, s *open.System, log io.Writer) (*Control, error) 
 	if err == nil && own.Edited(ctx) {
 		own, err = own.OpenLastCommit(ctx, log)
 	}
-	return &Control{own, "muster's own node", false}, err
+	if err != nil || differInTags(ctx, s.Programs.Node().Guest(), own.Programs.Node().Guest()) {
+		return nil, err
+	}
+	return &Control{own, "muster's own node", false}, nil
 }
 
-// Identical reports whether two simulated systems start the same bytes in the same way, so that all their runs are the
-// same.
-func Identical(s, other *open.System) bool {
-	return sameStart(s, other) && slices.EqualFunc(s.Programs.Guests(), other.Programs.Guests(),
-		func(a, b run.Guest) bool { return a.SHA256 == b.SHA256 })
+// differInTags reports whether two programs have the same main package, and the same code in all files that they
+// share. muster's own node is built from the checkout, so it has every patch of a --node from there.
+func differInTags(ctx context.Context, one, another guest.Program) bool {
+	is, _ := one.Sources(ctx) // a program without sources is another one
+	was, _ := another.Sources(ctx)
+	mainOf := func(sources []guest.Source) string { return path.Dir(sources[len(sources)-1].Name) }
+	if len(is) == 0 || len(was) == 0 || mainOf(is) != mainOf(was) {
+		return false
+	}
+	return changes.OnlyComments(sharedWith(is, was), sharedWith(was, is))
 }
 
-// SameProgram is like Identical, but also accepts nodes and clients whose sources differ only in comments, or that are
-// built from the same sources in another way. Such a system is no control, although its runs may differ.
+// sharedWith returns the sources whose names the other program has too.
+func sharedWith(other, sources []guest.Source) []guest.Source {
+	names := map[string]bool{}
+	for _, source := range other {
+		names[source.Name] = true
+	}
+	return slices.DeleteFunc(slices.Clone(sources), func(source guest.Source) bool { return !names[source.Name] })
+}
+
+// SameProgram reports whether two simulated systems start the same code in the same way. Their sources may differ in
+// comments. Such a system is no control and no base, although its runs may differ.
 func SameProgram(ctx context.Context, s, other *open.System) bool {
 	_, clients := s.Programs.ServerModules()
 	_, otherClients := other.Programs.ServerModules()
