@@ -291,7 +291,7 @@ func withLocalReads(load model.Load) model.Load {
 // Find returns the catalog's scenario with a name. If there is none, the error suggests similar names.
 func Find(name string) (Scenario, error) {
 	var names []string
-	for _, s := range slices.Concat(Catalog(), ApplicationCatalog()) {
+	for _, s := range slices.Concat(Entries(), ApplicationCatalog()) {
 		if s.Name == name {
 			return s, nil
 		}

@@ -71,10 +71,10 @@ func TestCatalog(t *testing.T) {
 	newStage := func() scenarios.Stage { return simulated.New(programs, simulated.Options{Trace: trace.None}) }
 	workers := runtime.GOMAXPROCS(0)
 	t.Run("runs", func(t *testing.T) {
-		for _, family := range scenarios.Families(jobs, (len(jobs)+workers-1)/workers) {
-			t.Run(jobs[family[0]].String(), func(t *testing.T) {
+		for _, group := range scenarios.Groups(jobs, (len(jobs)+workers-1)/workers) {
+			t.Run(jobs[group[0]].String(), func(t *testing.T) {
 				t.Parallel()
-				scenarios.Together(t.Context(), newStage, jobs, family, func(i int, err error) {
+				scenarios.Together(t.Context(), newStage, jobs, group, func(i int, err error) {
 					if assert.NoError(t, err, jobs[i]) {
 						verdicts[i] = verdictsOn(t, jobs[i].Scenario, jobs[i].Seed, jobs[i].Folder)
 						recountTable(t, jobs[i].Folder)

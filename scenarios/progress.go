@@ -8,17 +8,21 @@ import (
 type progressKey struct{}
 
 // WithProgress returns a context under which runs call advanced for about every half second of true time. run is what
-// [Job.String] returns. advanced must be safe for concurrent use.
+// [Job.String] returns. advanced must be nil, or safe for concurrent use.
 func WithProgress(ctx context.Context, advanced func(run string, now, lasts time.Duration)) context.Context {
 	return context.WithValue(ctx, progressKey{}, advanced)
 }
 
-// reportProgress calls the function of WithProgress, if ctx has one.
 func (e *Execution) reportProgress(ctx context.Context) {
 	if _, external := e.stage.(externalStage); external {
 		return // nobody knows when the run ends
 	}
-	if advanced, ok := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); ok {
-		advanced(Job{Scenario: e.scenario, Seed: e.seed}.String(), e.stage.Now(), e.expectedEnd())
+	ReportProgress(ctx, Job{Scenario: e.scenario, Seed: e.seed}, e.stage.Now(), e.expectedEnd())
+}
+
+// ReportProgress calls the function of WithProgress, if ctx has one.
+func ReportProgress(ctx context.Context, j Job, now, lasts time.Duration) {
+	if advanced, _ := ctx.Value(progressKey{}).(func(string, time.Duration, time.Duration)); advanced != nil {
+		advanced(j.String(), now, lasts)
 	}
 }

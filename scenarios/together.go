@@ -47,11 +47,11 @@ func (j Job) Fork(from *Execution) (*Execution, error) {
 	return from.Fork(resolved, j.Folder)
 }
 
-// Family holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
-type Family []int
+// Group holds the indexes of jobs whose runs are identical until their first fault, sorted by the time of that fault.
+type Group []int
 
-// Families groups jobs into families of at most largest. A job with an invalid scenario stays alone.
-func Families(jobs []Job, largest int) []Family {
+// Groups divides jobs into groups of at most largest. A family or an invalid scenario stays alone.
+func Groups(jobs []Job, largest int) []Group {
 	resolve := make([]func() (Resolved, error), len(jobs)) // only jobs that are compared need it
 	for i := range jobs {
 		resolve[i] = sync.OnceValues(func() (Resolved, error) { return Resolve(jobs[i].Scenario, jobs[i].Seed) })
@@ -59,23 +59,26 @@ func Families(jobs []Job, largest int) []Family {
 	shareBeginning := func(i, j int) bool {
 		one, err := resolve[i]()
 		other, otherErr := resolve[j]()
-		return err == nil && otherErr == nil && SameBeginning(one.scenario, other.scenario)
+		_, isFamily := one.scenario.Family()
+		_, otherIsFamily := other.scenario.Family()
+		areRuns := err == nil && otherErr == nil && !isFamily && !otherIsFamily
+		return areRuns && SameBeginning(one.scenario, other.scenario)
 	}
-	var found []Family
+	var found []Group
 	ofSeed := map[uint64][]int{} // indexes into found
 	for i, j := range jobs {
 		at := slices.IndexFunc(ofSeed[j.Seed], func(f int) bool {
 			return len(found[f]) < largest && shareBeginning(found[f][0], i)
 		})
 		if at < 0 {
-			found, ofSeed[j.Seed] = append(found, Family{i}), append(ofSeed[j.Seed], len(found))
+			found, ofSeed[j.Seed] = append(found, Group{i}), append(ofSeed[j.Seed], len(found))
 		} else {
 			f := ofSeed[j.Seed][at]
 			found[f] = append(found[f], i)
 		}
 	}
 	firstFault := func(i int) time.Duration {
-		resolved, _ := resolve[i]() // only valid jobs share a family
+		resolved, _ := resolve[i]() // only valid jobs share a group
 		return resolved.firstFault()
 	}
 	for _, f := range found {
@@ -84,16 +87,16 @@ func Families(jobs []Job, largest int) []Family {
 	return found
 }
 
-// Together runs a family's jobs, with the same results as if each ran alone, and calls done for each. The job with the
+// Together runs a group's jobs, with the same results as if each ran alone, and calls done for each. The job with the
 // latest first fault runs from the start. Each other job forks from it just before its own first fault, or runs alone
 // if the fork fails.
-func Together(ctx context.Context, newStage func() Stage, jobs []Job, family Family, done func(i int, err error)) {
-	last := family[len(family)-1]
+func Together(ctx context.Context, newStage func() Stage, jobs []Job, group Group, done func(i int, err error)) {
+	last := group[len(group)-1]
 	trunk, err := jobs[last].Begin(ctx, newStage())
 	if err != nil {
 		done(last, err)
 	}
-	for _, i := range family[:len(family)-1] {
+	for _, i := range group[:len(group)-1] {
 		if ctx.Err() != nil {
 			break
 		}

@@ -33,6 +33,9 @@ type Program struct {
 	stepped bool
 }
 
+// Stack returns the frames of a call site that the program has reached; see [machine.Code.Stack].
+func (p Program) Stack(site machine.CallSite) []machine.Frame { return p.code.Stack(site) }
+
 // Load prepares a guest with the process's shared engine, whose cache is machine.DefaultCache.
 func Load(ctx context.Context, g guest.Program) (Program, error) {
 	engine, err := sharedEngine()

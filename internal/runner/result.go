@@ -22,6 +22,8 @@ type Result struct {
 	// Judged is false if the run never started, was canceled, or filled the disk.
 	Judged   bool
 	Verdicts []verdict.Verdict
+	// Tally is set for a family. The other fields are then those of the trial in its folder.
+	Tally *run.Tally
 	// Input is what the checkers read. Only Runner.Done gets it, because it takes as much memory as the history.
 	Input *checker.Input
 	// Err is a failure of muster or the host, or the difference that Runner.Verify found. A run that ended early

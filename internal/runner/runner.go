@@ -41,7 +41,15 @@ type Runner struct {
 
 // One runs and judges one job. A finished run in its folder is replaced only by another finished run. A live run cannot
 // be repeated, so it replaces nothing: if the folder is in use, the result's job has another one.
+// The entry of a family stands for all its trials, of which Jobs run at a time.
 func (r Runner) One(ctx context.Context, j scenarios.Job) Result {
+	if _, isFamily := j.Scenario.Family(); isFamily {
+		return r.family(ctx, j)
+	}
+	return r.one(ctx, j)
+}
+
+func (r Runner) one(ctx context.Context, j scenarios.Job) Result {
 	if r.Stage() == scenarios.StageLive {
 		j.Folder = runs.Unused(j.Folder)
 	}
@@ -80,37 +88,47 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	results := make([]Result, len(jobs))
-	pool.Each(r.Jobs, r.Families(jobs), func(family scenarios.Family) {
+	runGroup := func(group scenarios.Group) {
 		if ctx.Err() != nil {
 			return
 		}
-		r.Family(ctx, jobs, family, func(i int, result Result) {
+		r.Group(ctx, jobs, group, func(i int, result Result) {
 			results[i] = result
 			if DiskFull(result.Err) != nil {
 				stop(result.Err)
 			}
 		})
-	})
+	}
+	var plain, families []scenarios.Group
+	for _, group := range r.Groups(jobs) {
+		if _, isFamily := jobs[group[0]].Scenario.Family(); isFamily {
+			families = append(families, group)
+		} else {
+			plain = append(plain, group)
+		}
+	}
+	pool.Each(r.Jobs, plain, runGroup)
+	pool.Each(1, families, runGroup) // each keeps all workers busy
 	return slices.DeleteFunc(results, func(r Result) bool { return r.Job.Folder == "" }), DiskFull(context.Cause(ctx))
 }
 
-// Families groups the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
-func (r Runner) Families(jobs []scenarios.Job) []scenarios.Family {
+// Groups joins the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
+func (r Runner) Groups(jobs []scenarios.Job) []scenarios.Group {
 	largest := 1
 	workers := max(r.Jobs, 1)
 	if r.Share && !r.Checkpoints {
 		largest = (len(jobs) + workers - 1) / workers
 	}
-	return scenarios.Families(jobs, largest)
+	return scenarios.Groups(jobs, largest)
 }
 
-// Family runs the jobs of one family on this goroutine, and calls done with the index and result of each.
-func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Family, done func(int, Result)) {
+// Group runs the jobs of one group on this goroutine, and calls done with the index and result of each.
+func (r Runner) Group(ctx context.Context, jobs []scenarios.Job, f scenarios.Group, done func(int, Result)) {
 	if len(f) == 1 {
 		done(f[0], r.One(ctx, jobs[f[0]]))
 		return
 	}
-	var ready scenarios.Family
+	var ready scenarios.Group
 	earlier := map[int]runfiles.Earlier{}
 	for _, i := range f {
 		var err error
@@ -138,6 +156,12 @@ func (r Runner) Family(ctx context.Context, jobs []scenarios.Job, f scenarios.Fa
 // Finished reports whether a job's folder already holds its run: complete, judged, undamaged and made by this build.
 func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 	made, err := j.Folder.ReadRun()
+	if _, isFamily := j.Scenario.Family(); isFamily && err == nil {
+		var isOfJob bool
+		if j, isOfJob = r.keptTrial(ctx, j, made); !isOfJob {
+			return false
+		}
+	}
 	if err != nil || made.Seed != j.Seed || made.Ending().Kind != run.Completed || r.System.Made == nil ||
 		!made.Varied.Equal(j.Scenario.Varied) || !made.Known.Equal(j.Scenario.Known) {
 		return false

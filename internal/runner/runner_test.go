@@ -38,12 +38,12 @@ func relatives(t *testing.T) []scenarios.Job {
 	return jobs
 }
 
-func TestFamilies(t *testing.T) {
+func TestGroups(t *testing.T) {
 	jobs := relatives(t)
-	require.Equal(t, []scenarios.Family{{1, 2, 0}, {3}, {4}}, Runner{Jobs: 1, Share: true}.Families(jobs))
-	require.Equal(t, []scenarios.Family{{1, 0}, {2}, {3}, {4}}, Runner{Jobs: 3, Share: true}.Families(jobs),
+	require.Equal(t, []scenarios.Group{{1, 2, 0}, {3}, {4}}, Runner{Jobs: 1, Share: true}.Groups(jobs))
+	require.Equal(t, []scenarios.Group{{1, 0}, {2}, {3}, {4}}, Runner{Jobs: 3, Share: true}.Groups(jobs),
 		"no worker is left idle")
-	require.Equal(t, []scenarios.Family{{0}, {1}, {2}, {3}, {4}}, Runner{Jobs: 1}.Families(jobs))
+	require.Equal(t, []scenarios.Group{{0}, {1}, {2}, {3}, {4}}, Runner{Jobs: 1}.Groups(jobs))
 }
 
 func TestSharingDoesNotChangeResults(t *testing.T) {

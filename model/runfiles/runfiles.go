@@ -18,7 +18,7 @@ const OriginFile = "origin.json"
 // names are the fixed names in a run folder. run.json is removed last.
 var names = []string{
 	run.PlanFile, run.HistoryFile, run.TraceFile, run.FullTraceFile, run.OlderFullTraceFile, run.ClocksFile,
-	run.DelaysFile, run.EditedFile, OriginFile,
+	run.DelaysFile, run.EditedFile, OriginFile, run.TallyFile, run.TrialsFolder,
 	run.VerdictsFile, run.FiguresFile, run.ReportFile, run.LogsFolder, run.PlotsFolder,
 	run.AssertionsFile, run.OmittedFile, run.RerunFile, run.CompressedHistoryFile, run.CheckpointsFolder, run.RunFile,
 }

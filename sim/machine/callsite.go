@@ -88,6 +88,7 @@ func byOpenFlags(_ *Process, r *request) string {
 type callStack struct {
 	function, hash string   // as in CallSite
 	functions      []string // with whole import paths
+	frames         []Frame  // outside the libraries that wrap system calls
 }
 
 // matches reports whether the stack has what a pattern asks for. Its Function may be anywhere on the stack.
@@ -117,6 +118,16 @@ func (c *Code) frame(address uint64) *functab.Frame {
 	}
 	c.known.frames.Store(address, &frame)
 	return &frame
+}
+
+// Stack returns the frames of a site that the program has reached, from the innermost, without the standard library.
+func (c *Code) Stack(site CallSite) (frames []Frame) {
+	for _, known := range c.known.stacks.Range {
+		if stack := known.(*callStack); stack.hash == site.Stack {
+			return stack.frames
+		}
+	}
+	return nil
 }
 
 // deepestCall limits the frames that tell call sites apart.
@@ -164,13 +175,20 @@ func (p *Process) returnSlot(r *request) uint64 {
 }
 
 func newCallStack(frames []*functab.Frame) *callStack {
-	s, hash, own := &callStack{}, fnv.New32a(), false
+	s := &callStack{}
+	hash := fnv.New32a()
 	for _, f := range frames {
 		fmt.Fprintln(hash, f.Function, f.Line, f.InlinedLine)
 		name := withoutTypeArguments(f.Function)
 		s.functions = append(s.functions, name)
-		if !own && !strings.Contains(name, ".gowrap") { // the compiler's wrapper of a go statement
-			s.function, own = path.Base(name), !Frame{File: f.File}.wrapsCalls()
+		if strings.Contains(name, ".gowrap") { // the compiler's wrapper of a go statement
+			continue
+		}
+		if len(s.frames) == 0 {
+			s.function = path.Base(name)
+		}
+		if frame := (Frame{name, f.File, f.Line}); !frame.wrapsCalls() {
+			s.frames = append(s.frames, frame)
 		}
 	}
 	s.hash = fmt.Sprintf("%08x", hash.Sum32())

@@ -69,9 +69,9 @@ func together(chosen []scenarios.Scenario, tasks map[string]sweep.Task) [][]swee
 		jobs = append(jobs, scenarios.Job{Scenario: s})
 	}
 	var groups [][]sweep.Task
-	for _, family := range scenarios.Families(jobs, maxTogether) {
+	for _, indexes := range scenarios.Groups(jobs, maxTogether) {
 		var group []sweep.Task
-		for _, i := range family {
+		for _, i := range indexes {
 			group = append(group, tasks[chosen[i].Name])
 		}
 		groups = append(groups, group)

@@ -97,8 +97,8 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 		return err
 	}
 	r := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Share: true}
-	for _, family := range r.Families(jobs) {
-		err := w.persist(ctx, r, jobs, family, func(i int, result runner.Result) error {
+	for _, group := range r.Groups(jobs) {
+		err := w.persist(ctx, r, jobs, group, func(i int, result runner.Result) error {
 			digest, err := w.digest(ctx, queued[i], summaryOf(result, on.Spec))
 			if err != nil {
 				return err
@@ -112,15 +112,15 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 	return nil
 }
 
-// persist runs a family and passes each result to done. Runs that hit a host error are retried after a pause. If all
+// persist runs a group and passes each result to done. Runs that hit a host error are retried after a pause. If all
 // retries fail, the error ends the worker and leaves the remaining runs to other workers.
 func (w *worker) persist(
-	ctx context.Context, r runner.Runner, jobs []scenarios.Job, family scenarios.Family,
+	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group scenarios.Group,
 	done func(int, runner.Result) error,
 ) error {
 	for pauses := w.pauses; ; pauses = pauses[1:] {
 		var err error
-		family, err = w.attempt(ctx, r, jobs, family, done)
+		group, err = w.attempt(ctx, r, jobs, group, done)
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -130,10 +130,10 @@ func (w *worker) persist(
 			err = fmt.Errorf("the disk is full: %w", runner.DiskFull(err))
 		}
 		if len(pauses) == 0 {
-			return fmt.Errorf("this computer could not run %s: %w", jobs[family[0]], err)
+			return fmt.Errorf("this computer could not run %s: %w", jobs[group[0]], err)
 		}
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		fmt.Fprintf(w.log, "%s: %s; trying again in %v\n", jobs[family[0]], first, pauses[0])
+		fmt.Fprintf(w.log, "%s: %s; trying again in %v\n", jobs[group[0]], first, pauses[0])
 		select {
 		case <-time.After(pauses[0]):
 		case <-ctx.Done():
@@ -142,23 +142,23 @@ func (w *worker) persist(
 	}
 }
 
-// attempt runs a family up to the first host error. It returns the remaining runs and the error.
+// attempt runs a group up to the first host error. It returns the remaining runs and the error.
 func (w *worker) attempt(
-	ctx context.Context, r runner.Runner, jobs []scenarios.Job, family scenarios.Family,
+	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group scenarios.Group,
 	done func(int, runner.Result) error,
-) (left scenarios.Family, err error) {
+) (left scenarios.Group, err error) {
 	folder, err := os.MkdirTemp(w.scratch, "runs-")
 	if err != nil {
-		return family, err
+		return group, err
 	}
 	defer os.RemoveAll(folder)
-	for _, i := range family {
+	for _, i := range group {
 		jobs[i].Folder = run.Folder(filepath.Join(folder, strconv.Itoa(i)))
 	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	left = slices.Clone(family)
-	r.Family(ctx, jobs, family, func(i int, result runner.Result) {
+	left = slices.Clone(group)
+	r.Group(ctx, jobs, group, func(i int, result runner.Result) {
 		if ctx.Err() != nil || runner.IsHostError(result.Err) {
 			stop(result.Err)
 		} else if err := done(i, result); err != nil {

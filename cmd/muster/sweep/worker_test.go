@@ -40,7 +40,7 @@ func TestAFailureOfTheHostIsNoResult(t *testing.T) {
 			jobs := []scenarios.Job{{Scenario: runnertest.Brief(), Seed: 1}}
 			jobs[0].Scenario.Plan = nil
 			var submitted []bool
-			err := w.persist(t.Context(), r, jobs, scenarios.Family{0}, func(_ int, result runner.Result) error {
+			err := w.persist(t.Context(), r, jobs, scenarios.Group{0}, func(_ int, result runner.Result) error {
 				submitted = append(submitted, result.Err == nil && result.Run.Ending().Kind == run.Completed)
 				return nil
 			})

@@ -19,6 +19,20 @@ func (s *Stage) CallSites(node string) []machine.ReachedSite {
 	return s.world.Machine(node).Calls().Sites()
 }
 
+// Sites returns the call sites that the first nodes have reached, also after Finish. It needs Options.CallSites.
+func (s *Stage) Sites(nodes int) (sites []scenarios.Site) {
+	for number := 1; number <= nodes; number++ {
+		for _, reached := range s.CallSites(scenarios.NodeName(number)) {
+			site := scenarios.Site{Node: number, Call: reached.String(), Times: reached.Times}
+			for _, frame := range s.programs.registry.Stack(reached.CallSite) {
+				site.Stack = append(site.Stack, scenarios.Frame(frame))
+			}
+			sites = append(sites, site)
+		}
+	}
+	return sites
+}
+
 // atCall orders an action at the next system call of a machine that matches the fault.
 func (s *Stage) atCall(action machine.CallAction, fault scenarios.Injection, m *sim.Machine) error {
 	order := machine.CallFault{Action: action, Stall: fault.Delay}

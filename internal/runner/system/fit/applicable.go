@@ -99,6 +99,9 @@ func Skips(d system.Description, scenario scenarios.Scenario) string {
 	if profile := d.Server.Profile; profile != "" && !slices.Contains(scenario.Profiles, profile) {
 		return "they do not support the profile " + string(profile)
 	}
+	if family, isFamily := scenario.Family(); isFamily {
+		return skipsFamily(d, family)
+	}
 	if a := d.Clients.Applications; a.Provider != "" && a.Consumer == "" && scenario.Plan.NamesConsumers() {
 		return "they need a --consumer"
 	}

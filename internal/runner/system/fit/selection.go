@@ -28,6 +28,8 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 		return Selection{Scenarios: chosen}, checkUseOfStore(d, chosen)
 	case wholeCatalog && d.Clients.Applications.Any():
 		chosen = scenarios.ApplicationCatalog()
+	case wholeCatalog && d.Placement.IsSimulated():
+		chosen = scenarios.Entries()
 	case wholeCatalog:
 		chosen = scenarios.Catalog()
 	}
@@ -39,11 +41,12 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 		released = d
 	}
 	for _, scenario := range chosen {
+		_, isFamily := scenario.Family()
 		switch why := Skips(released, scenario); {
 		case why != "" && wholeCatalog:
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
-		case why != "" && d.Server.Is(system.KindFile) && scenario.IsBuiltIn():
+		case why != "" && isFamily, why != "" && d.Server.Is(system.KindFile) && scenario.IsBuiltIn():
 			return all, &NotApplicableError{scenario.Name, d.Server.Name, why}
 		}
 		fitted, omitted, err := Adapt(d, scenario)

@@ -1,0 +1,53 @@
+package fit
+
+import (
+	"cmp"
+	"fmt"
+
+	"muster/internal/runner/system"
+	"muster/model/run"
+	"muster/scenarios"
+)
+
+// Member is a fitted member of a family.
+type Member struct {
+	scenarios.Trial
+	// Omitted is what fitting has removed from it.
+	Omitted []run.Omission
+}
+
+// Members returns the members of a family that a system can run, fitted to it.
+func Members(d system.Description, f scenarios.Family) (members []Member, _ error) {
+	for _, trial := range f.Members() {
+		if Skips(d, trial.Scenario) != "" {
+			continue
+		}
+		trial.Scenario.Name = f.Name
+		trial.Scenario.Source = f.Source
+		fitted, omitted, err := Adapt(d, trial.Scenario)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.Name, err)
+		}
+		trial.Scenario = fitted
+		members = append(members, Member{trial, omitted})
+	}
+	return members, nil
+}
+
+// skipsFamily returns why a system cannot run a family, or "".
+func skipsFamily(d system.Description, f scenarios.Family) (why string) {
+	switch {
+	case !d.Placement.IsSimulated():
+		return "a family has hundreds of runs, and needs simulated machines"
+	case d.Clients.Applications.Any():
+		return "a family tests the registry, and not applications"
+	}
+	for _, member := range f.Members() {
+		skipped := Skips(d, member.Scenario)
+		if skipped == "" {
+			return ""
+		}
+		why = cmp.Or(why, skipped)
+	}
+	return why
+}

@@ -1,0 +1,79 @@
+package run
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"muster/model/words"
+)
+
+const (
+	// TallyFile is in the folder of a family. The run in that folder is its worst trial, or else its first.
+	TallyFile = "family.json"
+	// TrialsFolder, in the folder of a family, holds the run folders of further failed trials.
+	TrialsFolder = "failures"
+	// TallyFormat is the version of TallyFile that this code writes.
+	TallyFormat = 1
+)
+
+// Tally is what came of a family of runs.
+type Tally struct {
+	Format int    `json:"format"`
+	Claim  string `json:"claim"`
+	// Unit is what the places are, in the plural.
+	Unit string `json:"unit"`
+	// Members is a hash of the scenarios from which the family was expanded.
+	Members string `json:"members"`
+	// Runs counts the trials that were made.
+	Runs int `json:"runs"`
+	// Stopped is set if the family ended early, after several failures.
+	Stopped  bool          `json:"stopped,omitempty"`
+	Places   []Place       `json:"places"`
+	Failures []FailedTrial `json:"failures,omitempty"`
+}
+
+// Place is something that a family tries, such as a call site.
+type Place struct {
+	Name string `json:"name"`
+	// Source is the file and line of a site, followed by those of its callers.
+	Source []string `json:"source,omitempty"`
+	// Trials counts its runs, and Made those that were made before the family ended.
+	Trials int `json:"trials"`
+	Made   int `json:"made"`
+	Failed int `json:"failed,omitempty"`
+}
+
+// FailedTrial is a trial with a verdict that is unexpected or undecided, or that only a known failure explains.
+type FailedTrial struct {
+	// Claim says what it has tried.
+	Claim string `json:"claim"`
+	// Folder is the path of its run from the family's folder.
+	Folder string `json:"folder"`
+}
+
+// Tried returns the number of places at which every trial was made.
+func (t Tally) Tried() int {
+	return len(slices.DeleteFunc(slices.Clone(t.Places), func(p Place) bool { return p.Made < p.Trials }))
+}
+
+// String returns a text such as "212 of 212 places tried, in 530 runs".
+func (t Tally) String() string {
+	text := fmt.Sprintf("%d of %d %s tried, in %s", t.Tried(), len(t.Places), t.Unit, words.Counted(t.Runs, "run"))
+	if t.Stopped {
+		text += "; stopped after several failures"
+	}
+	return text
+}
+
+// ReadTally reads TallyFile. It returns nil if the folder is not that of a family.
+func (f Folder) ReadTally() (*Tally, error) {
+	var tally Tally
+	if err := f.ReadJSON(TallyFile, &tally); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return &tally, f.CheckFormat(TallyFile, tally.Format, TallyFormat)
+}

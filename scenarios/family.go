@@ -1,0 +1,111 @@
+package scenarios
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"time"
+)
+
+// Family is an entry of the catalog that expands into many short runs, its trials. They are made by rules, and from
+// what the system is seen to do, so new code is tested without a new scenario.
+//
+//	member   ──●────●──●─────●───►     ● a site
+//	           │    └─ a trial: a fault at that site ─► judge
+//	           └────── another                       ─► judge
+//
+// To add a family, append it to [Families].
+type Family struct {
+	// Name, Claim and Source are as in [Scenario].
+	Name, Claim, Source string
+	// Unit says what the places of its trials are, in the plural: "places".
+	Unit string
+	// Members returns the trials that are known in advance. Each is a built-in scenario, which is fitted to the system
+	// or left out. It needs a Plan and a Claim, and gets the family's name and source. A mere survey has no Places.
+	Members func() []Trial
+	// Branches, if not nil, returns further trials for a fitted member, given the sites that its run has reached. They
+	// are forked from that run, so they must have its cluster and load. Those at a place of an earlier member's
+	// branches are dropped.
+	Branches func(member Scenario, sites []Site) []Trial
+}
+
+// Trial is one run of a family.
+type Trial struct {
+	// Places names what it tries. Several trials may try one place in different ways.
+	Places []string
+	// Site is where its fault aims, if it is a branch.
+	Site Site
+	// Scenario has a Claim that tells it apart from the other trials.
+	Scenario Scenario
+}
+
+// Site is a stack from which a node has made system calls.
+type Site struct {
+	// Node counts from 1.
+	Node int
+	// Call selects the site in [Parameters].
+	Call string
+	// Times holds the times of some calls, in order.
+	Times []time.Duration
+	// Stack begins with the innermost frame, and leaves out the standard library.
+	Stack []Frame
+}
+
+// Source returns the function, file and line of each frame: "storage.replaceFile (files.go:23)".
+func (s Site) Source() (frames []string) {
+	for _, f := range s.Stack {
+		frames = append(frames, fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line))
+	}
+	return frames
+}
+
+// Frame is a place in a program's source.
+type Frame struct {
+	// Function is qualified by its import path, and File starts with the path of its module.
+	Function, File string
+	Line           int
+}
+
+// Families returns the families of the catalog, in the order in which they are listed and run.
+func Families() []Family {
+	return []Family{everyPlace()}
+}
+
+// Entry returns the scenario that stands for the family wherever scenarios are chosen. It has no faults.
+func (f Family) Entry() Scenario {
+	return withDefaults(Scenario{Name: f.Name, Claim: f.Claim, Source: f.Source, Profiles: bothProfiles})
+}
+
+// Entries returns all of the catalog: its scenarios, and then the entry of each family.
+func Entries() []Scenario {
+	all := Catalog()
+	for _, f := range Families() {
+		all = append(all, f.Entry())
+	}
+	return all
+}
+
+// Family returns the family of which the scenario is the entry, if it is one.
+func (s Scenario) Family() (Family, bool) {
+	all := Families()
+	i := slices.IndexFunc(all, func(f Family) bool { return f.Name == s.Name })
+	if i < 0 || s.File != "" || len(s.Plan) > 0 {
+		return Family{}, false
+	}
+	return all[i], true
+}
+
+// ForkTime returns the latest time at which the run of a branch can be forked from that of its member.
+func (s Scenario) ForkTime(member Scenario) time.Duration {
+	shared := 0
+	for samePlan(s.Plan, member.Plan, shared+1) {
+		shared++
+	}
+	at := min(s.Lasts, member.Lasts)
+	for _, rest := range []Plan{s.Plan[shared:], member.Plan[shared:]} {
+		if len(rest) > 0 {
+			at = min(at, rest[0].At)
+		}
+	}
+	return at
+}
