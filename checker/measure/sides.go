@@ -46,6 +46,7 @@ type CallCount struct {
 func cutsOf(in history.Input) []CutFigures {
 	var found []CutFigures
 	all, end := in.LastMembers(), in.End()
+	f := newOutageFinder(in)
 	for _, s := range in.Plan.Injections {
 		if !s.Kind.Cuts() || s.Skipped != "" || !s.HadEffect {
 			continue
@@ -69,9 +70,9 @@ func cutsOf(in history.Input) []CutFigures {
 			at = func(o *model.Operation) string { return home[o.Invoked.Client] }
 		}
 		during := facts.Span{From: s.At, To: cmp.Or(s.Until, end)}
+		calls := finished(in, facts.InvokedDuring(in.Operations(), during))
 		for i := range sides {
-			calls := finished(in, facts.InvokedDuring(in.Operations(), during))
-			sides[i].Calls = callsOf(in, calls, func(o *model.Operation) bool {
+			sides[i].Calls = f.callsOf(calls, func(o *model.Operation) bool {
 				return slices.Contains(sides[i].Nodes, at(o))
 			})
 		}
@@ -109,10 +110,10 @@ func homes(r run.Run) map[string]string {
 }
 
 // callsOf counts the selected calls by kind. Heartbeats are left out, because clients retry them on their own.
-func callsOf(in history.Input, operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
+func (f *outageFinder) callsOf(operations []*model.Operation, counts func(*model.Operation) bool) []CallCount {
 	of := map[facts.Kind][]*model.Operation{}
 	for _, o := range operations {
-		if kind, ok := in.Design().KindOf(&o.Invoked); ok && kind != facts.Heartbeat && counts(o) {
+		if kind, ok := f.design.KindOf(&o.Invoked); ok && kind != facts.Heartbeat && counts(o) {
 			of[kind] = append(of[kind], o)
 		}
 	}
@@ -121,7 +122,7 @@ func callsOf(in history.Input, operations []*model.Operation, counts func(*model
 		if len(of[kind]) == 0 {
 			continue
 		}
-		outages := unavailability(newOutageFinder(in).aligned(of[kind]), func(account.Outage) bool { return true })
+		outages := unavailability(f.aligned(of[kind]), func(account.Outage) bool { return true })
 		call := CallCount{Kind: kind, Total: len(of[kind]), Unavailable: outages.Total}
 		for _, o := range of[kind] {
 			if o.Completed.Phase == model.OK {

@@ -40,33 +40,39 @@ func (s step) divides() bool {
 
 func (s step) inForceAt(t time.Duration) bool { return s.during.From <= t && t < s.during.To }
 
-// stepsOf returns the steps in order. An instant one counts until the next, but at most for Bounds.Converge.
-func stepsOf(in history.Input) (all []step) {
-	for _, s := range in.Plan.Injections {
-		beginsOperation := s.Kind.IsOperation() && !s.Ends()
-		acts := s.Harms() || beginsOperation
-		if acts && s.HadEffect && s.Skipped == "" && s.At < in.End() {
-			during := facts.Span{From: s.At, To: min(endOfStep(in.Plan, s), in.End())}
-			all = append(all, step{Injection: s, during: during, isInstant: during.Length() <= 0})
+// stepsOf returns the steps in order. An instant one counts until the next, but at most for Bounds.Converge. The caller
+// must not change the result.
+func stepsOf(in history.Input) []step {
+	type key struct{}
+	return history.Cached(in, key{}, func(in history.Input) (all []step) {
+		byTime, _ := facts.Grouped(in.Plan.Injections, func(s run.Injection) time.Duration { return s.At }, cmp.Compare)
+		for _, s := range in.Plan.Injections {
+			beginsOperation := s.Kind.IsOperation() && !s.Ends()
+			acts := s.Harms() || beginsOperation
+			if acts && s.HadEffect && s.Skipped == "" && s.At < in.End() {
+				during := facts.Span{From: s.At, To: min(endOfStep(s, byTime[s.Until]), in.End())}
+				all = append(all, step{Injection: s, during: during, isInstant: during.Length() <= 0})
+			}
 		}
-	}
-	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.At, b.At) })
-	for i, s := range all {
-		if !s.isInstant {
-			continue
+		slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.At, b.At) })
+		for i, s := range all {
+			if !s.isInstant {
+				continue
+			}
+			all[i].during.To = min(s.At+in.Bounds.Converge, in.End())
+			if next := slices.IndexFunc(all[i:], func(later step) bool { return later.At > s.At }); next >= 0 {
+				all[i].during.To = min(all[i].during.To, all[i+next].At)
+			}
 		}
-		all[i].during.To = min(s.At+in.Bounds.Converge, in.End())
-		if next := slices.IndexFunc(all, func(later step) bool { return later.At > s.At }); next >= 0 {
-			all[i].during.To = min(all[i].during.To, all[next].At)
-		}
-	}
-	return all
+		return all
+	})
 }
 
-// endOfStep returns when a step's remedy began. A live restart is recorded only once the node serves again.
-func endOfStep(plan run.Plan, s run.Injection) time.Duration {
-	for _, remedy := range plan.Injections {
-		if remedy.Ends() && remedy.At == s.Until && remedy.Began > s.At {
+// endOfStep returns when a step's remedy began, given the steps at its end. A live restart is recorded only once the
+// node serves again.
+func endOfStep(s run.Injection, atItsEnd []run.Injection) time.Duration {
+	for _, remedy := range atItsEnd {
+		if remedy.Ends() && remedy.Began > s.At {
 			return remedy.Began
 		}
 	}
@@ -86,10 +92,15 @@ func periodsOf(steps []step) (all []facts.Span) {
 	var spans []facts.Span
 	for _, s := range steps {
 		spans = append(spans, s.during)
-		for _, change := range changes {
-			if s.divides() && s.inForceAt(change) {
-				spans = append(spans, facts.Span{From: change, To: s.during.To})
+		if !s.divides() {
+			continue
+		}
+		first, _ := slices.BinarySearch(changes, s.during.From)
+		for _, change := range changes[first:] {
+			if !s.inForceAt(change) {
+				break
 			}
+			spans = append(spans, facts.Span{From: change, To: s.during.To})
 		}
 	}
 	slices.SortStableFunc(spans, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })

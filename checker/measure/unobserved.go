@@ -59,7 +59,7 @@ func gapsBetweenLooks(
 ) (gaps []facts.Span) {
 	g := reach.Of(in)
 	end := in.End()
-	ofNetwork := slices.DeleteFunc(stepsOf(in), func(s step) bool {
+	ofNetwork := slices.DeleteFunc(slices.Clone(stepsOf(in)), func(s step) bool {
 		return s.Kind.Family() != run.NetworkFamily && !s.Kind.Cuts()
 	})
 	node, known := g.Numbers[name]
@@ -74,8 +74,8 @@ func gapsBetweenLooks(
 		}
 		isAnswered := o.Completed.Phase == model.OK || o.Completed.Status != 0
 		took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
-		meetsFault := slices.ContainsFunc(ofNetwork, func(s step) bool { return s.during.Overlaps(took) })
-		if !isAnswered && meetsFault && !g.Always(took, reaches) {
+		meetsCall := func(s step) bool { return s.during.Overlaps(took) }
+		if !isAnswered && !g.Always(took, reaches) && slices.ContainsFunc(ofNetwork, meetsCall) {
 			continue
 		}
 		looked := o.Invoked.T
