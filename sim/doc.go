@@ -39,8 +39,7 @@
 //
 // Between calls of Run a world is plain data. [World.Snapshot] saves it, and [Snapshot.Fork] creates any number of
 // worlds from it. A fork with the same seed continues exactly like the original; with another seed it diverges.
-// Runs can therefore share a slow start, or try many faults at one moment. A fork has its own machines, found by name,
-// whose memory is copy-on-write.
+// Runs can therefore share a slow start, or try many faults at one moment. A fork has its own machines, found by name.
 //
 // [Snapshot.Write] and [ReadSnapshot] store a snapshot in a file.
 //

@@ -39,8 +39,6 @@ func TestForksLeaveNothingBehind(t *testing.T) {
 		require.NoError(t, w.Run(time.Second))
 		past, err := w.Snapshot()
 		require.NoError(t, err)
-		open, _ := inMemory(t)
-		require.LessOrEqual(t, open, openBefore+4, "of each machine what the snapshot has, and what it differs from")
 		for seed := range uint64(5) {
 			f := fork(t, past, seed)
 			require.NoError(t, f.Run(time.Second))
@@ -56,5 +54,5 @@ func TestForksLeaveNothingBehind(t *testing.T) {
 	open, mapped := inMemory(t)
 	// There may be fewer: the collector closes what tests before this one dropped.
 	require.LessOrEqual(t, open, openBefore)
-	require.LessOrEqual(t, mapped, mappedBefore)
+	require.LessOrEqual(t, mapped, mappedBefore+4, "the memories of a world and of one fork are kept for reuse")
 }

@@ -132,12 +132,8 @@ func (s *Snapshot) Fork(seed uint64) (*World, error) {
 func (s *Snapshot) Close() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if !s.closed {
-		s.closed = true
-		for _, frozen := range s.frozen {
-			frozen.Free()
-		}
-	}
+	s.closed = true
+	s.frozen = nil
 }
 
 // clone returns a world in the same state, but without processes, callbacks and Trace. The world must not be running.

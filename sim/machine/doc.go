@@ -6,9 +6,9 @@
 //
 // A process meters its own work (package restructure). That detects endless loops and lets computation take time.
 //
-// Memories are copy-on-write mappings of an image: the program's data for a new process, or a [Frozen] process's
-// memory. New processes cannot share more than that, because Go's runtime seeds its hashes randomly before it sets up
-// the heap.
+// Memories are copy-on-write mappings of the program's data. New processes cannot share more than that, because Go's
+// runtime seeds its hashes randomly before it sets up the heap. A thawed process copies the other pages from its
+// [Frozen] one, into the memory of a process that has ended if there is one.
 //
 // The package knows nothing of other machines or of scheduling. Package sim does that.
 //

@@ -39,8 +39,8 @@ type Code struct {
 	sum     [sha256.Size]byte // of the whole module
 	wasm    []byte
 	parsed  *wasm.Module
-	initial *image // the initial memory; nil if the module has a form that only wazero knows
-	meter   uint64 // the address of the work counter; 0 if the program is not metered
+	initial *initialImage // the initial memory; nil if the module has a form that only wazero knows
+	meter   uint64        // the address of the work counter; 0 if the program is not metered
 
 	translated *jit.Module // nil if only wazero runs it
 	functions  func() (functab.Table, bool)
@@ -209,7 +209,7 @@ func (e *Engine) code(module []byte, key [sha256.Size]byte) (*Code, error) {
 	}
 	code.functions = sync.OnceValues(code.findFunctions)
 	if memory := initialMemory(parsed); memory != nil {
-		code.initial = newImage(memory)
+		code.initial = newInitialImage(memory)
 	}
 	if code.initial != nil && e.translates() {
 		code.translate()

@@ -91,7 +91,7 @@ type jitInstance struct {
 }
 
 func newJITInstance(p *Process) (instance, error) {
-	size := p.code.initial.size
+	size := p.code.initial.size()
 	if err := p.memory.checkStart(size); err != nil {
 		return nil, err
 	}

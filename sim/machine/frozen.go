@@ -22,16 +22,18 @@ func (p *Process) Freeze() *Frozen {
 
 // Thaw returns a process that resumes from the frozen state. The kernel must be in the matching state.
 func (f *Frozen) Thaw(kernel Kernel) (*Process, error) {
-	p, err := newProcess(kernel, f.code, f.limit, f.memory)
+	p, err := newProcess(kernel, f.code, f.limit, f.memory.size)
 	if err != nil {
 		return nil, fmt.Errorf("thawing the program of %s: %w", kernel.Name, err)
+	}
+	if !f.memory.fill(p.memory, p.instance.grow) {
+		p.Close()
+		return nil, fmt.Errorf("thawing the program of %s: cannot allocate its %d bytes of memory",
+			kernel.Name, f.memory.size)
 	}
 	p.tables = f.tables.clone()
 	return p, nil
 }
-
-// Free releases the frozen state. Thawed processes are unaffected.
-func (f *Frozen) Free() { f.memory.free() }
 
 // Move makes a process that is not running continue on a copy of its kernel.
 func (p *Process) Move(kernel Kernel) { p.kernel = kernel }

@@ -1,212 +1,138 @@
 package machine
 
 import (
-	"cmp"
-	"fmt"
+	"bytes"
 	"os"
-	"slices"
-	"sync/atomic"
 )
 
-// image is the immutable content of a memory. Memories can be filled from it concurrently.
-type image struct {
-	size  uint64
-	users atomic.Int32 // reference count
-	// file is a memfd that memories map copy-on-write. If it is nil, content holds a copy instead.
-	file    *os.File
-	content []byte
-	// If base is not nil, file holds only the changed pages.
-	base    *image
-	changed []span
-}
+// imagePage is the granularity of images, in bytes.
+const imagePage = 4 << 10
+
+var emptyPage [imagePage]byte
 
 // span is a range of whole pages.
 type span struct{ begin, end uint64 }
 
-// maxImagePieces limits an image's spans. Each is a mapping in every memory filled from it, and hosts allow only tens
-// of thousands per process (vm.max_map_count on Linux).
-const maxImagePieces = 64
+// initialImage is the memory with which all processes of a program start.
+type initialImage struct {
+	content []byte
+	file    *os.File // a memfd with the content, which memories map copy-on-write; nil if there can be none
+}
 
-// smallestGap is the gap up to which spans are always merged. A mapping costs about as much as a few pages.
-const smallestGap = 32 << 10
+func newInitialImage(content []byte) *initialImage {
+	file, _ := memoryFile(content) // without it, each memory gets a copy
+	return &initialImage{content, file}
+}
 
-// union merges two lists into at most maxImagePieces sorted spans, bridging small gaps.
-func union(one, other []span) []span {
-	pieces := slices.Concat(one, other)
-	slices.SortFunc(pieces, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
-	for gap := uint64(smallestGap); ; gap *= 2 {
-		pieces = join(pieces, gap)
-		if len(pieces) <= maxImagePieces {
-			return pieces
-		}
+// size returns the size in bytes, which is 0 for nil.
+func (i *initialImage) size() uint64 {
+	if i == nil {
+		return 0
+	}
+	return uint64(len(i.content))
+}
+
+// page returns the page at an address, which is empty beyond the end.
+func (i *initialImage) page(at uint64) []byte {
+	if at >= i.size() {
+		return emptyPage[:]
+	}
+	return i.content[at:][:imagePage]
+}
+
+// begin gives a new memory its program's initial content. i is nil if the engine has done that.
+func (m *linearMemory) begin(i *initialImage) {
+	if m.base == i { // it comes from a memoryPool
+		return
+	}
+	m.base = i
+	if m.reserved == nil || i.file == nil || mapFile(m.data, i.file) != nil {
+		copy(m.data, i.content)
 	}
 }
 
-// join merges sorted spans that are at most gap apart.
-func join(pieces []span, gap uint64) []span {
-	joined := pieces[:0]
-	for _, s := range pieces {
-		if last := len(joined) - 1; last >= 0 && s.begin <= joined[last].end+gap {
-			joined[last].end = max(joined[last].end, s.end)
-		} else {
-			joined = append(joined, s)
-		}
-	}
-	return joined
+// image is the immutable content of a memory. Memories can be filled from it concurrently.
+//
+// They copy it. Mapping it would be quicker, but a Go program soon writes to most of its heap, and a fault costs ten
+// times as much as copying its page.
+type image struct {
+	size uint64
+	// pages holds those that differ from the program's initial image, in order. Images share equal pages.
+	pages []page
 }
 
-// newImage returns an image of content, with one reference.
-func newImage(content []byte) *image { return sparseImage(content, []span{{0, uint64(len(content))}}) }
-
-// sparseImage is like newImage for content that is zero outside the used spans.
-func sparseImage(content []byte, used []span) *image {
-	file, err := memoryFile(content, used)
-	if err != nil {
-		return copiedImage(content)
-	}
-	i := &image{size: uint64(len(content)), file: file}
-	i.users.Store(1)
-	return i
+type page struct {
+	at      uint64
+	content *[imagePage]byte
 }
 
-// copiedImage is the fallback for when no memfd is available.
-func copiedImage(content []byte) *image {
-	i := &image{size: uint64(len(content)), content: slices.Clone(content)}
-	i.users.Store(1)
-	return i
-}
-
-// changedImage returns a memory's difference from base: its written pages and the known spans.
-func changedImage(content []byte, base *image, known []span) (*image, error) {
-	written, err := writtenPages(content)
-	if err != nil {
-		return nil, err
-	}
-	changed := union(written, known)
-	size := uint64(0)
-	for _, s := range changed {
-		size += s.end - s.begin
-	}
-	if size > uint64(len(content))/2 {
-		return nil, fmt.Errorf("%d of %d bytes have changed: too many to store as a difference", size, len(content))
-	}
-	file, err := memoryFile(content, changed)
-	if err != nil {
-		return nil, err
-	}
-	i := &image{size: uint64(len(content)), file: file, base: base.share(), changed: changed}
-	i.users.Store(1)
-	return i, nil
-}
-
-// freeze returns an image of the memory. After a full image the memory is remapped from it, so that the next image can
-// be a difference.
+// freeze returns an image of the memory.
 func (m *linearMemory) freeze() *image {
-	m.eager = false
-	if m.base != nil {
-		if i, err := changedImage(m.data, m.base, m.apart); err == nil {
-			return i
+	i, earlier := &image{size: uint64(len(m.data))}, m.frozen
+	for _, s := range m.used(span{0, i.size}) {
+		for at := s.begin; at < s.end; at += imagePage {
+			for len(earlier) > 0 && earlier[0].at < at {
+				earlier = earlier[1:]
+			}
+			switch content := m.data[at:][:imagePage]; {
+			case len(earlier) > 0 && earlier[0].at == at && bytes.Equal(content, earlier[0].content[:]):
+				i.pages = append(i.pages, earlier[0])
+			case !bytes.Equal(content, m.base.page(at)):
+				i.pages = append(i.pages, page{at, (*[imagePage]byte)(bytes.Clone(content))})
+			}
 		}
 	}
-	i := sparseImage(m.data, m.used(span{0, uint64(len(m.data))}))
-	m.shareWith(i)
+	m.frozen = i.pages
 	return i
 }
 
-// shareWith maps an image over a memory that is new or has the same content. It reports whether it succeeded.
-func (m *linearMemory) shareWith(i *image) bool {
-	if m.reserved == nil || i.file == nil || mapFile(m.data, i.file, span{0, i.size}) != nil {
+// fill gives the image's size and content to a memory that has just begun. grow adds WebAssembly pages to the memory.
+// It reports whether that has succeeded.
+func (i *image) fill(m *linearMemory, grow func(pages uint32) bool) bool {
+	if m.base == nil {
+		clear(m.data)
+	}
+	stale := m.stale
+	m.stale = 0 // only the gaps between the pages need to be wiped
+	grown := grow(uint32((i.size - uint64(len(m.data))) / pageSize))
+	m.stale = stale
+	if !grown {
 		return false
 	}
-	if m.base != nil {
-		m.base.free()
+	var done uint64
+	for rest := i.pages; len(rest) > 0; {
+		begin, count := rest[0].at, 1
+		for count < len(rest) && rest[count].at == begin+uint64(count)*imagePage {
+			count++
+		}
+		m.wipe(done, begin)
+		done = begin + uint64(count)*imagePage
+		if m.reserved != nil && done > stale {
+			populate(m.data[begin:done])
+		}
+		for _, p := range rest[:count] {
+			copy(m.data[p.at:], p.content[:])
+		}
+		rest = rest[count:]
 	}
-	m.base, m.apart = i.share(), nil
+	m.wipe(done, i.size)
+	m.frozen = i.pages
 	return true
 }
 
-// fill initializes an unused memory of the same size from the image.
-func (i *image) fill(m *linearMemory) error {
-	if m.base == i { // it comes from a memoryPool
-		return nil
-	}
-	whole := i
-	if i.base != nil {
-		whole = i.base
-	}
-	shared := m.shareWith(whole)
-	if !shared {
-		if err := whole.copyTo(m, span{0, whole.size}); err != nil {
-			return err
-		}
-	}
-	for _, s := range i.changed {
-		if shared && mapFile(m.data, i.file, s) == nil {
-			continue
-		}
-		if err := i.copyTo(m, s); err != nil {
-			return err
-		}
-	}
-	m.apart = i.changed
-	return nil
-}
-
-func (i *image) copyTo(m *linearMemory, s span) error {
-	if i.file == nil {
-		copy(m.data[s.begin:s.end], i.content[s.begin:s.end])
-		return nil
-	}
-	if _, err := i.file.ReadAt(m.data[s.begin:s.end], int64(s.begin)); err != nil {
-		return fmt.Errorf("copying %d bytes of memory: %w", s.end-s.begin, err)
-	}
-	return nil
-}
-
-// share adds a reference.
-func (i *image) share() *image {
-	i.users.Add(1)
-	return i
-}
-
-// free drops a reference. Memories filled from the image are unaffected.
-func (i *image) free() {
-	if i.users.Add(-1) > 0 {
-		return
-	}
-	i.content = nil
-	if i.file != nil {
-		// Closing a memfd cannot lose data.
-		_ = i.file.Close()
-	}
-	if i.base != nil {
-		i.base.free()
-	}
-}
-
-// used returns sorted spans of whole pages that cover all bytes within s that are not zero. It spares reading the
-// gigabytes that a program may have mapped. Which other pages it includes depends on the host.
+// used returns sorted spans of whole pages that cover all bytes within s that differ from the initial image. It spares
+// reading the gigabytes that a program may have mapped. Which other pages it includes depends on the host.
 func (m *linearMemory) used(s span) []span {
 	if m.reserved == nil || s.begin >= s.end {
 		return []span{s}
 	}
 	spans, err := writtenPages(m.data[s.begin:s.end])
-	for i := range spans {
-		spans[i].begin, spans[i].end = spans[i].begin+s.begin, spans[i].end+s.begin
-	}
-	if err == nil && m.base != nil {
-		var filled []span
-		filled, err = filledPages(m.base.file, s)
-		spans = append(spans, filled...)
-	}
 	if err != nil {
 		return []span{s}
 	}
-	for _, other := range m.apart {
-		if other.begin < s.end && s.begin < other.end {
-			spans = append(spans, span{max(other.begin, s.begin), min(other.end, s.end)})
-		}
+	for i := range spans {
+		spans[i].begin += s.begin
+		spans[i].end += s.begin
 	}
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.begin, b.begin) })
-	return join(spans, 0)
+	return spans
 }

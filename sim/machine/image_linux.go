@@ -11,21 +11,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// hostPage is the granularity at which changes are tracked.
-const hostPage = 4 << 10
-
-var emptyPage [hostPage]byte
-
-// memoryFile returns a memfd with the given spans of content, and holes elsewhere.
-func memoryFile(content []byte, pieces []span) (*os.File, error) {
+// memoryFile returns a memfd with the content. Its empty pages are holes.
+func memoryFile(content []byte) (*os.File, error) {
 	descriptor, err := unix.MemfdCreate("machine", unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, os.NewSyscallError("memfd_create", err)
 	}
 	file := os.NewFile(uintptr(descriptor), "machine")
 	err = file.Truncate(int64(len(content)))
-	for _, piece := range pieces {
-		err = errors.Join(err, writeUsed(file, content, piece))
+	for begin, end := 0, 0; begin < len(content) && err == nil; begin = end + imagePage {
+		for end = begin; end < len(content) && !bytes.Equal(content[end:][:imagePage], emptyPage[:]); {
+			end += imagePage
+		}
+		_, err = file.WriteAt(content[begin:end], int64(begin))
 	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
@@ -33,39 +31,16 @@ func memoryFile(content []byte, pieces []span) (*os.File, error) {
 	return file, nil
 }
 
-// writeUsed writes a span's non-zero pages to a sparse file.
-func writeUsed(file *os.File, content []byte, piece span) error {
-	used := func(at uint64) bool { return !bytes.Equal(content[at:at+hostPage], emptyPage[:]) }
-	for begin := piece.begin; begin < piece.end; begin += hostPage {
-		end := begin
-		for end < piece.end && used(end) {
-			end += hostPage
-		}
-		if end == begin {
-			continue
-		}
-		if _, err := file.WriteAt(content[begin:end], int64(begin)); err != nil {
-			return err
-		}
-		begin = end // the page there is empty
-	}
-	return nil
-}
-
-// mapFile privately maps a span of a file over the same span of memory, which must not be on the Go heap.
-func mapFile(memory []byte, file *os.File, piece span) error {
-	at := memory[piece.begin:piece.end]
-	if len(at) == 0 {
-		return nil
-	}
-	_, err := unix.MmapPtr(int(file.Fd()), int64(piece.begin), unsafe.Pointer(unsafe.SliceData(at)), uintptr(len(at)),
+// mapFile privately maps a file over memory, which must not be on the Go heap.
+func mapFile(memory []byte, file *os.File) error {
+	_, err := unix.MmapPtr(int(file.Fd()), 0, unsafe.Pointer(unsafe.SliceData(memory)), uintptr(len(memory)),
 		unix.PROT_READ|unix.PROT_WRITE, unix.MAP_PRIVATE|unix.MAP_FIXED|unix.MAP_NORESERVE)
 	return os.NewSyscallError("mmap", err)
 }
 
 // openPageMap opens this process's page map (Linux: Documentation/admin-guide/mm/pagemap.rst).
 var openPageMap = sync.OnceValues(func() (*os.File, error) {
-	if os.Getpagesize() != hostPage {
+	if os.Getpagesize() != imagePage {
 		return nil, errors.ErrUnsupported
 	}
 	return os.Open("/proc/self/pagemap")
@@ -85,44 +60,24 @@ func writtenPages(memory []byte) ([]span, error) {
 	if err != nil {
 		return nil, err
 	}
-	pages := make([]byte, len(memory)/hostPage*pageEntry)
-	first := uintptr(unsafe.Pointer(unsafe.SliceData(memory))) / hostPage
+	pages := make([]byte, len(memory)/imagePage*pageEntry)
+	first := uintptr(unsafe.Pointer(unsafe.SliceData(memory))) / imagePage
 	if _, err := pageMap.ReadAt(pages, int64(first)*pageEntry); err != nil {
 		return nil, err
 	}
 	var written []span
-	for at := uint64(0); at < uint64(len(memory)); at += hostPage {
-		entry := binary.NativeEndian.Uint64(pages[at/hostPage*pageEntry:])
+	for at := uint64(0); at < uint64(len(memory)); at += imagePage {
+		entry := binary.NativeEndian.Uint64(pages[at/imagePage*pageEntry:])
 		if entry&(pagePresent|pageSwapped) == 0 || entry&pageOfFile != 0 {
 			continue
 		}
 		if last := len(written) - 1; last >= 0 && written[last].end == at {
-			written[last].end += hostPage
+			written[last].end += imagePage
 		} else {
-			written = append(written, span{at, at + hostPage})
+			written = append(written, span{at, at + imagePage})
 		}
 	}
 	return written, nil
-}
-
-// filledPages returns the parts of a sparse file within s that are not holes.
-func filledPages(file *os.File, s span) (filled []span, _ error) {
-	for at := s.begin; at < s.end; {
-		begin, err := file.Seek(int64(at), unix.SEEK_DATA)
-		if errors.Is(err, unix.ENXIO) || err == nil && uint64(begin) >= s.end {
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		end, err := file.Seek(begin, unix.SEEK_HOLE)
-		if err != nil {
-			return nil, err
-		}
-		at = min(uint64(end), s.end)
-		filled = append(filled, span{uint64(begin), at})
-	}
-	return filled, nil
 }
 
 // populate allocates pages at once, which costs less than a fault for each. Old kernels refuse, and then take the

@@ -7,77 +7,59 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/sim/internal/wasm"
+	"muster/sim/random"
 )
 
-// filled returns a memory with that content.
-func filled(t *testing.T, i *image) *linearMemory {
-	m := newLinearMemory(8 * pageSize)
+// begun returns a memory from a pool, with a program's initial content.
+func begun(t *testing.T, pool *memoryPool, initial *initialImage, size uint64) *linearMemory {
+	m := pool.get(100*pageSize, initial, size)
 	t.Cleanup(m.Free)
-	require.NotNil(t, m.Reallocate(i.size))
-	require.NoError(t, i.fill(m))
+	require.NotNil(t, m.Reallocate(initial.size()))
+	m.begin(initial)
 	return m
 }
 
+func fill(t *testing.T, m *linearMemory, i *image) {
+	grow := func(pages uint32) bool { return m.Reallocate(uint64(len(m.data))+uint64(pages)*pageSize) != nil }
+	require.True(t, i.fill(m, grow))
+}
+
+// TestImages freezes a memory over and over while it changes and grows, and thaws each image into a used memory.
 func TestImages(t *testing.T) {
-	for name, keep := range map[string]func([]byte) *image{"mapped": newImage, "copied": copiedImage} {
+	draw, content := random.New(1).Stream("bytes"), make([]byte, 4*pageSize)
+	draw.Fill(content[pageSize : 2*pageSize])
+	for name, initial := range map[string]*initialImage{"mapped": newInitialImage(content), "copied": {content, nil}} {
 		t.Run(name, func(t *testing.T) {
-			source := newLinearMemory(8 * pageSize)
-			defer source.Free()
-			require.NotNil(t, source.Reallocate(4*pageSize))
-			for _, at := range []int{0, 4095, 3 * 4096, 2*pageSize + 17, 4*pageSize - 1} {
-				source.data[at] = byte(at%250) + 1
+			var pool memoryPool
+			m := begun(t, &pool, initial, initial.size())
+			require.Empty(t, m.freeze().pages, "nothing has changed")
+			clear(m.data[pageSize:][:imagePage])
+			images := map[*image][]byte{}
+			for _, pages := range []uint64{4, 5, 5, 12, 90, 90} {
+				require.NotNil(t, m.Reallocate(pages*pageSize))
+				for range 10 {
+					m.data[draw.IntN(len(m.data))]++
+				}
+				i := m.freeze()
+				images[i] = bytes.Clone(m.data)
+				require.Same(t, i.pages[0].content, m.freeze().pages[0].content, "equal pages are shared")
 			}
-			content := bytes.Clone(source.data)
-			held := keep(source.data)
-			source.data[0] = 99
-
-			one, other := filled(t, held), filled(t, held)
-			require.Equal(t, content, one.data)
-			one.data[4095] = 77
-			one.data[4097] = 78
-			require.Equal(t, content, other.data, "memories do not disturb each other")
-			held.free()
-			require.Equal(t, content, other.data, "they outlive the image")
-
-			require.NotNil(t, one.Reallocate(6*pageSize))
-			require.EqualValues(t, 77, one.data[4095], "it grows where it is")
-			require.Zero(t, one.data[5*pageSize])
-			one.data[6*pageSize-1] = 1
-			again := keep(one.data)
-			defer again.free()
-			require.Equal(t, one.data, filled(t, again).data)
+			for i, want := range images {
+				draw.Fill(m.data)
+				pool.put(m)
+				m = begun(t, &pool, initial, i.size)
+				onHeap := &linearMemory{limit: i.size}
+				onHeap.Reallocate(initial.size())
+				onHeap.begin(initial)
+				for _, thawed := range []*linearMemory{m, onHeap} {
+					fill(t, thawed, i)
+					require.True(t, bytes.Equal(want, thawed.data), "of size %d", i.size)
+				}
+				require.NotNil(t, m.Reallocate(95*pageSize))
+				require.Empty(t, bytes.Trim(m.data[i.size:], "\x00"), "it grows by zeros")
+			}
 		})
 	}
-}
-
-func TestImageWithoutAddressSpace(t *testing.T) {
-	content := bytes.Repeat([]byte{0, 0, 5}, 2*pageSize/3)
-	content = append(content, make([]byte, 2*pageSize-len(content))...)
-	held := newImage(content)
-	defer held.free()
-	m := &linearMemory{limit: 4 * pageSize}
-	require.NotNil(t, m.Reallocate(held.size))
-	require.NoError(t, held.fill(m))
-	require.Equal(t, content, m.data)
-}
-
-func TestUnion(t *testing.T) {
-	const mib = 1 << 20
-	require.Empty(t, union(nil, nil))
-	require.Equal(t, []span{{0, 3}}, union([]span{{0, 3}}, nil))
-	require.Equal(t,
-		[]span{{0, 2 * mib}, {4 * mib, 5*mib + smallestGap + 4096}, {9 * mib, 10 * mib}},
-		union([]span{{0, mib}, {4 * mib, 5 * mib}, {9 * mib, 10 * mib}},
-			[]span{{mib / 2, 2 * mib}, {5*mib + smallestGap, 5*mib + smallestGap + 4096}, {9*mib + 1, 9*mib + 2}}))
-
-	var many []span
-	for at := uint64(0); at < 1000; at++ {
-		many = append(many, span{at * mib, at*mib + 4096})
-	}
-	pieces := union(many[:500], many[500:])
-	require.LessOrEqual(t, len(pieces), maxImagePieces)
-	require.Equal(t, many[0].begin, pieces[0].begin)
-	require.Equal(t, many[999].end, pieces[len(pieces)-1].end)
 }
 
 // Pieces of modules.
@@ -105,7 +87,7 @@ func splitData(module []byte) (rest, memory []byte) {
 	code := &Code{wasm: module}
 	if parsed, err := wasm.Parse(module); err == nil {
 		if code.parsed, memory = parsed, initialMemory(parsed); memory != nil {
-			code.initial = &image{}
+			code.initial = &initialImage{}
 		}
 	}
 	return code.withoutData(), memory

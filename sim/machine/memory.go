@@ -17,10 +17,10 @@ type linearMemory struct {
 	reserved []byte // the address space reserved for data, or nil
 	space    []byte // the same, with the room that package jit needs before it
 	limit    uint64 // in bytes
-	base     *image // the image that data is mapped from, or nil
-	apart    []span // spans that already differed from base when they were mapped
-	// eager is true if new pages are allocated before they are touched. Snapshots would take them for written.
-	eager bool
+	// base is the image that data begins with, or nil.
+	base *initialImage
+	// frozen holds the pages of the last image that was taken of the memory or filled it.
+	frozen []page
 	// stale is the size that earlier processes reached; see memoryPool. Their data is cleared as the memory grows.
 	stale uint64
 }
@@ -39,12 +39,8 @@ func (m *linearMemory) Reallocate(size uint64) []byte {
 
 // Free gives the memory back. The process must never run again.
 func (m *linearMemory) Free() {
-	m.data = nil
 	m.release()
-	if m.base != nil {
-		m.base.free()
-		m.base = nil
-	}
+	*m = linearMemory{}
 }
 
 // isolated reports whether the memory reserves every address that the program can reach.

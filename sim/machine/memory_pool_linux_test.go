@@ -15,7 +15,7 @@ func TestReusedMemoryIsLikeNew(t *testing.T) {
 	const start = 4 * pageSize
 	want, draw := make([]byte, 100*pageSize), random.New(1).Stream("bytes")
 	draw.Fill(want[pageSize : 2*pageSize])
-	initial := newImage(want[:start])
+	initial := newInitialImage(want[:start])
 	var pool memoryPool
 	for _, c := range []struct {
 		name           string
@@ -26,38 +26,36 @@ func TestReusedMemoryIsLikeNew(t *testing.T) {
 		{"smaller", []uint64{5, 12}, false, true},
 		{"larger", []uint64{8, 80, 95}, false, true},
 		{"frozen", []uint64{16, 20}, true, true},
-		{"after a frozen one", []uint64{20}, false, false},
+		{"after a frozen one", []uint64{20}, false, true},
 	} {
-		m := pool.get(uint64(len(want)), initial)
+		m := pool.get(uint64(len(want)), initial, start)
 		require.Equal(t, c.reused, m.stale > 0, c.name)
 		require.NotNil(t, m.Reallocate(start))
-		require.NoError(t, initial.fill(m))
-		m.eager = true
+		m.begin(initial)
 		for _, pages := range c.pages {
 			require.NotNil(t, m.Reallocate(pages*pageSize))
 			require.True(t, bytes.Equal(want[:len(m.data)], m.data), c.name)
 			require.Panics(t, func() { m.reserved[len(m.data)]++ }, c.name)
 			if c.frozen {
-				m.freeze().free()
+				m.freeze()
 			}
 		}
 		draw.Fill(m.data)
-		pool.put(m, initial)
+		pool.put(m)
 		m.Free()
 	}
 	pool.remove(0).Free()
 }
 
 func TestPoolIsBounded(t *testing.T) {
-	initial := newImage(make([]byte, pageSize))
+	initial := newInitialImage(make([]byte, pageSize))
 	var pool memoryPool
 	for range maxPooled/largestPooled + 2 {
 		m := newLinearMemory(largestPooled)
 		m.Reallocate(pageSize)
-		require.NoError(t, initial.fill(m))
-		m.eager = true
+		m.begin(initial)
 		m.Reallocate(largestPooled)
-		pool.put(m, initial)
+		pool.put(m)
 	}
 	require.Len(t, pool.spare, maxPooled/largestPooled)
 }

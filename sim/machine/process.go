@@ -152,11 +152,10 @@ const TrapCode = 134
 func Start(kernel Kernel, program Program) (*Process, error) {
 	limit := cmp.Or(program.MemoryLimit, DefaultMemoryLimit)
 	pages := (min(limit, maxMemory) + pageSize - 1) / pageSize
-	p, err := newProcess(kernel, program.Code, pages*pageSize, program.Code.initial)
+	p, err := newProcess(kernel, program.Code, pages*pageSize, program.Code.initial.size())
 	if err != nil {
 		return nil, fmt.Errorf("starting the program of %s: %w", kernel.Name, err)
 	}
-	p.memory.eager = true
 	p.tables = tables{
 		boot:        program.Boot,
 		workLimit:   cmp.Or(program.WorkLimit, DefaultWorkLimit),
@@ -173,37 +172,22 @@ func Start(kernel Kernel, program Program) (*Process, error) {
 	return p, nil
 }
 
-// newProcess returns a process with empty tables. Its memory is filled from the image, if there is one.
-func newProcess(kernel Kernel, code *Code, limit uint64, memory *image) (*Process, error) {
-	p := &Process{kernel: kernel, code: code, memory: memories.get(limit, memory), meter: code.meter}
+// newProcess returns a process with empty tables and its program's initial memory, which must grow to size.
+func newProcess(kernel Kernel, code *Code, limit, size uint64) (*Process, error) {
+	p := &Process{kernel: kernel, code: code, memory: memories.get(limit, code.initial, size), meter: code.meter}
 	var err error
 	if p.instance, err = code.newInstance(p); err != nil {
 		p.memory.Free()
 		return nil, err
 	}
-	if err := p.loadImage(memory); err != nil {
-		p.Close()
-		return nil, err
-	}
+	p.memory.begin(code.initial)
 	return p, nil
-}
-
-// loadImage fills a new process's memory from an image, which may be nil.
-func (p *Process) loadImage(i *image) error {
-	if i == nil {
-		return nil
-	}
-	missing := (i.size - uint64(len(p.memory.data))) / pageSize
-	if !p.instance.grow(uint32(missing)) {
-		return fmt.Errorf("cannot allocate its %d bytes of memory", i.size)
-	}
-	return i.fill(p.memory)
 }
 
 // Close frees the process without closing its sockets or files. It must not run again.
 func (p *Process) Close() {
 	p.instance.close()
-	memories.put(p.memory, p.code.initial)
+	memories.put(p.memory)
 }
 
 // MemorySize returns how much memory the process has, in bytes, without its mappings.

@@ -28,8 +28,10 @@ func SampleStacks(period time.Duration, receive func(machine string, stack []Fra
 
 // findFunctions returns the program's table of functions.
 func (c *Code) findFunctions() (functab.Table, bool) {
-	memory, _ := c.initialMemory() // without it, nothing is found
-	return functab.Find(memory)
+	if c.initial == nil {
+		return functab.Table{}, false
+	}
+	return functab.Find(c.initial.content)
 }
 
 // deepestSample limits the frames of a sample that are found on the goroutine's stack.

@@ -52,13 +52,7 @@ func (p *Process) EndedGoroutines() int {
 // stack whose size is a power of two, unless it has ended and its stack was freed. The runtime never frees a
 // descriptor, so there are no stale ones.
 func (p *Process) countGoroutines() (live, ended int) {
-	spans := []span{{0, uint64(len(p.memory.data))}}
-	if m := p.memory; m.base != nil && m.base == p.code.initial { // that image has no goroutines
-		if written, err := writtenPages(m.data); err == nil {
-			spans = union(written, m.apart)
-		}
-	}
-	for _, s := range spans {
+	for _, s := range p.memory.used(span{0, uint64(len(p.memory.data))}) { // the initial image has no goroutines
 		liveHere, endedHere := goroutinesIn(p.memory.data, s)
 		live, ended = live+liveHere, ended+endedHere
 	}
