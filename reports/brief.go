@@ -33,6 +33,10 @@ func (r Result) brief() brief.Brief {
 	case r.Unchecked():
 		b.Outcome = nothingChecked
 	}
+	if r.Tally != nil && !r.isPassedFamily() {
+		b.Notes = append(b.Notes, brief.Note{Label: "tried", Text: r.Run.Claim, IsResult: true},
+			brief.Note{Label: "family", Text: r.Tally.String()})
+	}
 	b.Notes = append(b.Notes, caveats(r)...)
 	b.Notes = append(b.Notes, r.lostOverrideNotes()...)
 	requestedOmissions(r).each(func(key omissionKey, names, _ string) {

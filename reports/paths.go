@@ -7,6 +7,7 @@ import (
 
 	"muster/checker/account"
 	"muster/checker/verdict"
+	"muster/model/run"
 	"muster/model/words"
 	"muster/reports/brief"
 	"muster/reports/opening"
@@ -46,6 +47,9 @@ func tableText(title string, t opening.Table) string {
 
 // firstScreen returns all that a terminal shows of a single run.
 func (r Result) firstScreen(colour bool) string {
+	if r.isPassedFamily() {
+		return fmt.Sprintf("%s: passed; %v\n%s\n", escaped(r.title()), r.Tally, r.Folder.Path(run.ReportFile))
+	}
 	r = r.withFigures()
 	b := r.brief()
 	if len(b.Items) == 0 {

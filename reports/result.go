@@ -35,6 +35,8 @@ type Result struct {
 	Judged bool
 	// Omitted is what the scenario asked for and the run left out, including the faults that were skipped.
 	Omitted []run.Omission
+	// Tally is set if the run stands for a family.
+	Tally *run.Tally
 }
 
 // ReadResult reads a run folder's summary.
@@ -61,7 +63,8 @@ func ReadResult(folder run.Folder) (Result, error) {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
 	}
 	result.Omitted = append(result.Omitted, notableChanges(r.Changes)...)
-	return result, nil
+	result.Tally, err = folder.ReadTally()
+	return result.asFamily(), err
 }
 
 // withFigures returns the result with figures, even if nobody has judged the run. That needs the whole history.

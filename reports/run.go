@@ -47,6 +47,9 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 
 // write writes the report and its pictures into the run's folder.
 func (s *shownRun) write(ctx context.Context) error {
+	if s.isPassedFamily() {
+		return s.writeFamily()
+	}
 	shown, err := s.page()
 	if err != nil {
 		return err
@@ -62,7 +65,7 @@ func (s *shownRun) write(ctx context.Context) error {
 	if err := s.Folder.WriteFile(run.ReportFile, text); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}
-	return nil
+	return s.writeFurtherFailures(ctx)
 }
 
 // writePictures writes plots/*.svg into a folder.
@@ -86,6 +89,7 @@ type runPage struct {
 	Subject         string
 	Headline, Mood  string
 	Explanation     *shownExplanation
+	Family          *familyPage
 	Summary         []story.Sentence
 	Overviews       []shownOverview // wide, then narrow
 	Addresses       map[string]string
@@ -175,6 +179,7 @@ func (s *shownRun) page() (runPage, error) {
 	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
+	p.Family = s.showFamily()
 	p.LostOverrides = s.lostOverrideNotes()
 	p.Caveats = caveats(s.Result)
 	p.Clocks = s.clockNotes()

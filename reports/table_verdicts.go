@@ -109,6 +109,9 @@ func verdictsCell(r Result, colour bool) string {
 			lines = append(lines, coloured(part, v, colour))
 		}
 	}
+	if r.isPassedFamily() {
+		return coloured(symbol(verdict.Holds)+" "+r.Tally.String(), r.Verdicts[0], colour)
+	}
 	if routine == 0 {
 		return cmp.Or(strings.Join(lines, "\n"), "none")
 	}

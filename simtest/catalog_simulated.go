@@ -22,6 +22,7 @@ import (
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
 	"muster/model/pool"
+	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/words"
 	"muster/reports/brief"
@@ -146,7 +147,11 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	job.Scenario.Known = suite.registry.Spec.Known
 	job.Folder = runs.Folder(suite.out, a.seed, job.Scenario.Name, suite.registry.Spec.Slug())
 	job.Folder = runs.Place(job, scenarios.StageSimulated)
-	result := runner.Runner{System: suite.registry}.One(t.Context(), job)
+	meter := progress.NewMeter(0, 1) // a family takes minutes
+	stop := meter.Report(t.Output())
+	ctx := scenarios.WithProgress(t.Context(), meter.Advanced)
+	result := runner.Runner{System: suite.registry, Jobs: parallel()}.One(ctx, job)
+	stop()
 	if result.Err != nil {
 		t.Fatal(result.Err)
 	}

@@ -79,7 +79,7 @@ func checkDuration(text string) error {
 // checkRuns refuses more than maxRuns. A count of 0 scenarios stands for the catalog.
 func checkRuns(count, seeds int) error {
 	if count == 0 {
-		count = len(scenarios.Catalog())
+		count = len(scenarios.Entries())
 	}
 	if count*seeds > maxRuns {
 		return fmt.Errorf("%d scenarios with --seeds %d are %d runs, but the limit is %d; muster sweep takes more",

@@ -76,9 +76,13 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 				chosen = scenarios.Catalog()
 			}
 			if len(names) == 0 && !asJSON && !asYAML {
-				chosen = append(chosen, scenarios.ApplicationCatalog()...)
+				chosen = append(scenarios.Entries(), scenarios.ApplicationCatalog()...)
 			}
 			for i, s := range chosen {
+				if _, isFamily := s.Family(); isFamily && (asJSON || asYAML) {
+					return fmt.Errorf("%s is a family, whose runs are made from what the system does, so no file can "+
+						"hold it; muster shrink writes a file for a run of it that has failed", s.Name)
+				}
 				chosen[i] = s.AsCopy()
 			}
 			switch out := command.OutOrStdout(); {
@@ -110,7 +114,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 // completeScenarios offers the catalog's names, with their claims, to the shell.
 func completeScenarios(_ *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
 	var offers []string
-	for _, s := range slices.Concat(scenarios.Catalog(), scenarios.ApplicationCatalog()) {
+	for _, s := range slices.Concat(scenarios.Entries(), scenarios.ApplicationCatalog()) {
 		if !slices.Contains(given, s.Name) && strings.HasPrefix(s.Name, start) {
 			offers = append(offers, s.Name+"\t"+s.Claim)
 		}

@@ -18,6 +18,9 @@ const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulat
 A SCENARIO is a name, a YAML or JSON file, or a folder of such files (see muster scenarios --help). The same build
 and seed give the same run, bit for bit; --verify checks that.
 
+The catalog ends with three families: every-place, every-message and every-pair. Each makes many short runs from what
+it sees the system do, stops after three failures, and keeps only those.
+
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
 SCENARIO-neverExpire-seedN. With --node, it is SCENARIO-node-PROGRAM-HASH-seedN; HASH identifies the path.

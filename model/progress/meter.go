@@ -24,8 +24,13 @@ type Meter struct {
 	// expected is the time that all runs should take, or 0 if unknown.
 	expected time.Duration
 
+	// extra holds by how much some names count for more than one run.
+	extra map[string]int
+
 	mutex    sync.Mutex
 	finished int
+	// finishedExtra is the sum of extra for what has finished.
+	finishedExtra int
 	// heard is the time of the latest report of any run.
 	heard   time.Time
 	running map[string]*passage
@@ -42,7 +47,8 @@ type passage struct {
 // NewMeter returns a meter for total runs, each of which is made passes times. With a total of 0 the number of runs is
 // unknown: nobody needs to call Finished, and the meter reports only runs that take long.
 func NewMeter(total, passes int) *Meter {
-	return &Meter{total: total, passes: passes, began: time.Now(), running: map[string]*passage{}}
+	return &Meter{total: total, passes: passes, began: time.Now(), running: map[string]*passage{},
+		extra: map[string]int{}}
 }
 
 // Total returns the number of runs.
@@ -50,6 +56,9 @@ func (m *Meter) Total() int { return m.total }
 
 // Expect sets the time that all runs should take, which is known for runs in real time. Call it before they begin.
 func (m *Meter) Expect(total time.Duration) { m.expected = total }
+
+// Weigh makes a name count for several runs in estimates. Call it before the runs begin.
+func (m *Meter) Weigh(name string, runs int) { m.extra[name] = runs - 1 }
 
 // Advanced records that a run of length lasts has reached the time now.
 func (m *Meter) Advanced(name string, now, lasts time.Duration) {
@@ -71,6 +80,7 @@ func (m *Meter) Finished(name string) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	m.finished++
+	m.finishedExtra += m.extra[name]
 	delete(m.running, name)
 }
 
@@ -87,11 +97,15 @@ func (p *passage) share() float64 { return min(1, float64(p.now)/float64(max(p.l
 func (m *Meter) Share() float64 {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	done := float64(m.finished)
-	for _, p := range m.running {
-		done += min(1, (float64(p.pass)+p.share())/float64(m.passes))
+	done := float64(m.finished + m.finishedExtra)
+	for name, p := range m.running {
+		done += min(1, (float64(p.pass)+p.share())/float64(m.passes)) * float64(1+m.extra[name])
 	}
-	return min(1, done/float64(max(m.total, 1)))
+	total := m.total
+	for _, extra := range m.extra {
+		total += extra
+	}
+	return min(1, done/float64(max(total, 1)))
 }
 
 // Estimate returns the time left in words, or "" if there is no basis for it. The total must be known.

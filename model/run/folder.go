@@ -224,6 +224,9 @@ func Find(path string) ([]Folder, error) {
 		if err != nil {
 			return err
 		}
+		if entry.Name() == TrialsFolder && at != path && isFamily(Folder(filepath.Dir(at))) {
+			return fs.SkipDir // the run in the family's folder stands for these
+		}
 		if !entry.IsDir() && entry.Name() == RunFile {
 			folders = append(folders, Folder(filepath.Dir(at)))
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"slices"
 
 	"muster/model/words"
@@ -65,6 +66,11 @@ func (t Tally) String() string {
 		text += "; stopped after several failures"
 	}
 	return text
+}
+
+func isFamily(f Folder) bool {
+	_, err := os.Stat(f.Path(TallyFile))
+	return err == nil
 }
 
 // ReadTally reads TallyFile. It returns nil if the folder is not that of a family.

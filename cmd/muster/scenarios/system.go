@@ -48,7 +48,7 @@ func printApplicable(w io.Writer, spec source.Spec) error {
 		return err
 	}
 	var names []string
-	for _, s := range scenarios.Catalog() {
+	for _, s := range scenarios.Entries() {
 		if fit.Skips(resolved.Description, s) == "" {
 			names = append(names, s.Name)
 		}

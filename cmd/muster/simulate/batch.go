@@ -42,6 +42,9 @@ type Batch struct {
 	Stdout, Stderr io.Writer
 }
 
+// runsPerFamily is about how many scenarios of the catalog take as long as a family.
+const runsPerFamily = 50
+
 // Run runs jobs with a progress display, and writes the report of each. It returns the results of the jobs that it has
 // started, and an error if it stopped for a full disk or because of Halts.
 func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, stopped error) {
@@ -52,6 +55,11 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 	meter := progress.NewMeter(len(jobs), passes)
 	if b.Runner.Stage() == scenarios.StageLive && len(jobs) > 0 && !b.IsOpenEnded {
 		meter.Expect(b.announceTime(jobs))
+	}
+	for _, j := range jobs {
+		if _, isFamily := j.Scenario.Family(); isFamily {
+			meter.Weigh(j.String(), runsPerFamily)
+		}
 	}
 	bar := terminal.NewBar(b.Stderr, meter)
 	ctx = scenarios.WithProgress(ctx, bar.Advanced)
@@ -301,6 +309,9 @@ func describe(result runner.Result) string {
 	}
 	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 {
 		return b.Result()
+	}
+	if result.Tally != nil {
+		return "passed; " + result.Tally.String()
 	}
 	passed := "passed"
 	if summary.Unchecked() {

@@ -57,6 +57,9 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 	}
 	var all []scenarios.Scenario
 	for _, s := range chosen {
+		if _, isFamily := s.Family(); isFamily {
+			return nil, fmt.Errorf("--vary cannot change %s, which is a family of runs; name a scenario", s.Name)
+		}
 		if len(all) > 0 {
 			log = io.Discard
 		}

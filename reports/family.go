@@ -1,0 +1,78 @@
+package reports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"slices"
+
+	"muster/checker/measure"
+	"muster/model/run"
+)
+
+// The folder of a family holds one of its trials. If that has failed, it is shown like any run. Otherwise it stands
+// only for the verdicts of all trials, and the tally takes the place of its figures.
+
+// isPassedFamily reports whether the result is that of a family in which every trial has passed.
+func (r Result) isPassedFamily() bool { return r.Tally != nil && len(r.Tally.Failures) == 0 }
+
+// asFamily returns the result without what is true of one trial only. It does not change other results.
+func (r Result) asFamily() Result {
+	if r.Tally == nil {
+		return r
+	}
+	r.Run.Protocol = "" // a family has trials with each
+	if r.isPassedFamily() {
+		r.Run.Claim = r.Tally.Claim
+		r.Run.Cost = run.Cost{}
+		r.Figures = measure.Figures{Format: r.Figures.Format}
+		r.Story = nil
+		r.Omitted = slices.DeleteFunc(r.Omitted, func(o run.Omission) bool { return o.Kind == run.NotInjected })
+	}
+	return r
+}
+
+// familyPage is what the template family.html shows.
+type familyPage struct {
+	run.Run
+	Tally   run.Tally
+	Subject string
+	// Failures link to their pages.
+	Failures []pair
+	// Places has the failed ones first.
+	Places []run.Place
+}
+
+// showFamily returns what a page says of the run's family, or nil if it has none.
+func (r Result) showFamily() *familyPage {
+	if r.Tally == nil {
+		return nil
+	}
+	p := &familyPage{Run: r.Run, Tally: *r.Tally, Subject: r.subject().Value}
+	for _, failure := range r.Tally.Failures {
+		p.Failures = append(p.Failures, pair{failure.Claim, path.Join(failure.Folder, run.ReportFile)})
+	}
+	p.Places = slices.SortedStableFunc(slices.Values(r.Tally.Places), func(a, b run.Place) int {
+		return cmp.Compare(b.Failed, a.Failed)
+	})
+	return p
+}
+
+// writeFamily writes the page of a family that has passed.
+func (r Result) writeFamily() error {
+	text, err := page("family.html", r.showFamily())
+	if err != nil {
+		return err
+	}
+	return r.Folder.WriteFile(run.ReportFile, text)
+}
+
+// writeFurtherFailures writes the pages of the trials below a family's folder.
+func (r Result) writeFurtherFailures(ctx context.Context) (err error) {
+	further, _ := run.Find(r.Folder.Path(run.TrialsFolder)) // there may be none
+	for _, folder := range further {
+		err = errors.Join(err, WriteRun(ctx, folder))
+	}
+	return err
+}
