@@ -110,7 +110,7 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 		names = shortScenarios
 	}
 	if len(names) == 0 {
-		return scenarios.Catalog(), nil
+		return scenarios.Entries(), nil
 	}
 	var located []string
 	for _, name := range names {

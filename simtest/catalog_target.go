@@ -155,6 +155,9 @@ func preventCaching() {
 
 // fit returns a scenario as it will run, or why it cannot.
 func (on *target) fit(s scenarios.Scenario, seeds []uint64) (scenarios.Scenario, error) {
+	if _, isFamily := s.Family(); isFamily {
+		return s, fmt.Errorf("%s is a family of runs, and needs simulated machines", s.Name)
+	}
 	if !operated.HasFaults(s) {
 		spec, err := on.Spec.Resolve()
 		if err != nil {

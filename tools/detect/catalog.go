@@ -12,30 +12,20 @@ import (
 	"muster/model/markdown"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/tools/patches"
 )
 
 // catalogBatch is how many scenarios run before the measurement looks for a failure.
-const catalogBatch = 8
+const catalogBatch = 16
 
-// catalog counts the bugs of a table that fail any scenario of the catalog, by the rule of refutes. A bug that fails
-// none counts as missed only if the file NAME.yaml beside its patch shows its harm.
+// catalog counts the patches that fail any entry of the catalog, by the rule of refutes. One that fails none counts as
+// missed only if the file NAME.yaml beside it shows its harm.
 func (d *detector) catalog(ctx context.Context, changes []change) error {
-	changed, err := patches.CopyHead(ctx, filepath.Join(d.out, "_changed"))
-	if err != nil {
-		return err
-	}
-	control, err := patches.CopyHead(ctx, filepath.Join(d.out, "_control"))
-	if err != nil {
-		return err
-	}
-	fmt.Print(markdown.Header("bug", "written against", "fails", "unexpected verdicts"))
-	var caught, caughtByOwn, harmful int
+	fmt.Print(markdown.Header("bug", "fails", "unexpected verdicts"))
+	var caught, harmful int
 	for _, c := range changes {
-		trial := catalogTrial{detector: d, bug: change{name: c.row.bug.name}, changed: changed, control: control}
 		var failure catalogFailure
-		err := c.row.bug.patch.While(changed, func() (err error) {
-			failure, err = trial.firstFailure(ctx, c.row)
+		err := c.while(func() (err error) {
+			failure, err = catalogTrial{d, c}.firstFailure(ctx)
 			return err
 		})
 		if err != nil {
@@ -51,22 +41,17 @@ func (d *detector) catalog(ctx context.Context, changes []change) error {
 		default:
 			harmful++
 			caught++
-			if failure.scenario == c.row.scenario.Name {
-				caughtByOwn++
-			}
 		}
-		fmt.Print(markdown.Row("`"+c.row.bug.name+"`", "`"+c.row.scenario.Name+"`", fails, failure.properties))
+		fmt.Print(markdown.Row("`"+c.patch.Name()+"`", fails, failure.properties))
 	}
-	fmt.Printf("\nOf %d bugs with a shown harm, %d fail the catalog with seed %d, and %d their own scenario.\n",
-		harmful, caught, d.seed, caughtByOwn)
+	fmt.Printf("\nOf %d bugs with a shown harm, %d fail the catalog with seed %d.\n", harmful, caught, d.seed)
 	return nil
 }
 
-// catalogTrial runs scenarios with one bug. changed and control are the trees with and without it.
+// catalogTrial runs the catalog with one bug.
 type catalogTrial struct {
 	*detector
-	bug              change
-	changed, control string
+	bug change
 }
 
 // catalogFailure is a run that a bug makes fail. The zero value stands for none.
@@ -76,18 +61,19 @@ type catalogFailure struct {
 	isOfFile bool
 }
 
-// firstFailure tries the scenario of a row, then the rest of the catalog, and then the bug's file.
-func (t catalogTrial) firstFailure(ctx context.Context, r row) (catalogFailure, error) {
+// firstFailure tries the families, then the scenarios, and then the bug's file.
+func (t catalogTrial) firstFailure(ctx context.Context) (catalogFailure, error) {
 	log.Printf("running the catalog with %s", t.bug.name)
-	var rest []string
-	for _, s := range scenarios.Catalog() {
-		if s.Name != r.scenario.Name {
-			rest = append(rest, s.Name)
-		}
+	var batches [][]string
+	for _, family := range scenarios.Families() {
+		batches = append(batches, []string{family.Name})
 	}
-	batches := slices.AppendSeq([][]string{{r.scenario.Name}}, slices.Chunk(rest, catalogBatch))
-	for _, batch := range batches {
-		results, err := t.simulate(ctx, t.changed, t.seed, batch...)
+	var names []string
+	for _, s := range scenarios.Catalog() {
+		names = append(names, s.Name)
+	}
+	for _, batch := range slices.AppendSeq(batches, slices.Chunk(names, catalogBatch)) {
+		results, err := t.withBug(ctx, t.seed, batch...)
 		if err != nil {
 			return catalogFailure{}, err
 		}
@@ -99,9 +85,9 @@ func (t catalogTrial) firstFailure(ctx context.Context, r row) (catalogFailure, 
 	}
 	// A change of the workload moves the seeds with which a file shows a rare harm.
 	const fileSeeds = 8
-	file := strings.TrimSuffix(string(r.bug.patch), ".patch") + ".yaml"
+	file := strings.TrimSuffix(string(t.bug.patch), ".patch") + ".yaml"
 	for seed := t.seed; seed < t.seed+fileSeeds; seed++ {
-		results, err := t.simulate(ctx, t.changed, seed, file)
+		results, err := t.withBug(ctx, seed, file)
 		if err != nil {
 			return catalogFailure{}, err
 		}
@@ -113,12 +99,25 @@ func (t catalogTrial) firstFailure(ctx context.Context, r row) (catalogFailure, 
 	return catalogFailure{}, nil
 }
 
+// withBug runs scenarios with the bug. It keeps only the last runs.
+func (t catalogTrial) withBug(ctx context.Context, seed uint64, names ...string) ([]reports.Result, error) {
+	out := filepath.Join(t.folder(t.bug), "with")
+	if err := os.RemoveAll(out); err != nil {
+		return nil, err
+	}
+	arguments := append([]string{fmt.Sprint("--seed=", seed)}, names...)
+	results, _, err := t.simulate(ctx, t.bug, t.bug.changed, out, len(names), arguments...)
+	return results, err
+}
+
 // confirm returns the failure of a run, if it has one that its scenario or file does not have without the bug.
 func (t catalogTrial) confirm(ctx context.Context, broken reports.Result, argument string) (catalogFailure, error) {
 	if _, fails := refutes(broken, nil); !fails {
 		return catalogFailure{}, nil
 	}
-	controls, err := t.simulate(ctx, t.control, broken.Run.Seed, argument)
+	// All bugs share this folder, so muster makes the run only once.
+	out := filepath.Join(t.out, "_without", filepath.Base(string(broken.Folder)))
+	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, fmt.Sprint("--seed=", broken.Run.Seed), argument)
 	if err != nil {
 		return catalogFailure{}, err
 	}
@@ -127,20 +126,4 @@ func (t catalogTrial) confirm(ctx context.Context, broken reports.Result, argume
 		return catalogFailure{}, t.seeOutput(t.bug, properties)
 	}
 	return catalogFailure{scenario: broken.Run.Scenario, properties: properties}, nil
-}
-
-// simulate runs scenarios on the node of a tree. It keeps only the last runs of each tree.
-func (t catalogTrial) simulate(
-	ctx context.Context, tree string, seed uint64, names ...string,
-) ([]reports.Result, error) {
-	out := filepath.Join(t.folder(t.bug), "with")
-	if tree == t.control {
-		out = filepath.Join(t.folder(t.bug), "without")
-	}
-	if err := os.RemoveAll(out); err != nil {
-		return nil, err
-	}
-	arguments := append([]string{fmt.Sprint("--seed=", seed)}, names...)
-	results, _, err := t.detector.simulate(ctx, t.bug, system{tree: tree}, out, len(names), arguments...)
-	return results, err
 }

@@ -32,6 +32,8 @@ type change struct {
 	changed, control system
 	// while makes the change, calls do, and undoes what would affect the next change.
 	while func(do func() error) error
+	// patch is set if the change is a patch of the node.
+	patch patches.File
 	// index is the position in the whole set. A search's seed follows from it, so -only does not change the search.
 	index int
 	// server is the folder of the changed main package, if a system file describes the system.
@@ -50,7 +52,7 @@ type change struct {
 
 // changesOf returns the changes of a set, as the package's comment lists them.
 func (d *detector) changesOf(ctx context.Context, method, set string) ([]change, error) {
-	if method == "claims" || method == "catalog" {
+	if method == "claims" {
 		return claimsIn(set)
 	}
 	switch set {
@@ -108,6 +110,7 @@ func (n node) withPatches(folder string, exits *int) (all []change, _ error) {
 	for _, patch := range found {
 		name := path.Join(filepath.Base(filepath.Dir(string(patch))), patch.Name())
 		c := n.change(name, func(do func() error) error { return patch.While(n.changed, do) })
+		c.patch = patch
 		c.exits = exits
 		all = append(all, c)
 	}
