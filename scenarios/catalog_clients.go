@@ -50,26 +50,25 @@ func clientScenarios() []Scenario {
 				model.Silence{Client: 6, From: 36 * time.Second}),
 			Sometimes: []history.Condition{history.InstanceExpired},
 		}),
-		over(withEpisodes(Scenario{
+		over(Scenario{
 			Name: "connections-move",
 			Claim: "When a node dies, its clients register their instances at another node, and the old " +
-				"registrations are not listed beside them. A node with a stopped clock still drops silent connections.",
+				"registrations are not listed beside them.",
 			Source: "alibaba/nacos#11602: instances were listed twice for three minutes; nacos-sdk-go#583, #736: " +
 				"some were never registered again.",
 			Plan:      heldFault(Kill(Follower), Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.MemberDown, history.SnapshotLoaded},
-		}, Episode{SetUp: ClockFrozen, Trigger: LeaderCutOff, Lasts: 70 * time.Second})),
-		over(withEpisodes(Scenario{
-			Name: "connections-rolling-restart",
-			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update. That also " +
-				"holds if a majority restarts while a node lags.",
+		}),
+		over(Scenario{
+			Name:  "connections-rolling-restart",
+			Claim: "In a rolling restart, gRPC clients lose no instance and subscribers miss no update.",
 			Source: "alibaba/nacos#15857: after several nodes restart, live clients keep only some of their " +
 				"services; #6384, #7219: clients that did not reconnect.",
 			Plan:      rolling(run.KindKill, run.KindRestart, 15*time.Second, 3*time.Second),
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
-		}, cross([]SetUp{AbsentNode}, MajorityRestarted)...)),
+		}),
 		over(Scenario{
 			Name: "clients-cut-off",
 			Claim: "Clients that are cut off from all nodes until they expire restore all their registrations after " +

@@ -13,10 +13,10 @@ func clockScenarios() []Scenario {
 	crowded := defaultLoad()
 	crowded.EphemeralClients = 20
 	return []Scenario{
-		withEpisodes(Scenario{
+		{
 			Name: "clock-storm",
 			Claim: "When clocks jump by up to an hour, stop, or jump back and forth, only dead instances expire, all " +
-				"of them do, and no write or push is lost. A deposed leader with such a clock serves no stale read.",
+				"of them do, and no write or push is lost.",
 			Source: "Leap seconds, ntpd's steps and resumed virtual machines; Nacos stamps heartbeats and revisions " +
 				"with System.currentTimeMillis().",
 			Load: silent(withSubscribers(defaultLoad()), model.Silence{Client: 1, From: 18 * time.Second},
@@ -30,7 +30,7 @@ func clockScenarios() []Scenario {
 			},
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.InstanceExpired},
-		}, cross(wrongClocks, LeaderCutOff, LeaderKilled)...),
+		},
 		{
 			Name:  "drift-then-partition",
 			Claim: "When a leader whose clock has long run 10 % slow is cut off, the others lose no live instance.",

@@ -21,10 +21,10 @@ func diskScenarios() []Scenario {
 			Plan:   oneFault(SlowDisk(Leader, 400*time.Millisecond), 30*time.Second, DiskRepair(Victims)),
 			Bounds: tightBounds,
 		},
-		withEpisodes(Scenario{
+		{
 			Name: "full-disk",
 			Claim: "A follower whose disk is full loses no acknowledged write, and catches up when " +
-				"space is free again. It can later restart from that disk.",
+				"space is free again.",
 			Source: "The most common disk fault of all; " +
 				"a registry that keeps answering with what it could not store loses it at the next restart.",
 			Plan: Plan{
@@ -33,11 +33,11 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
 			Bounds: tightBounds,
-		}, Episode{Trigger: AllRestarted}),
-		withEpisodes(Scenario{
+		},
+		{
 			Name: "disk-errors",
 			Claim: "When a third of a leader's disk writes fail, the cluster loses nothing, and all nodes serve " +
-				"after the repair. Nor do failovers and restarts lose anything after the disks of a majority have failed.",
+				"after the repair.",
 			Source: "Rebello et al., Can Applications Recover from fsync Failures? (USENIX ATC 2020).",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, DiskErrors(Leader, 0.3)),
@@ -45,7 +45,7 @@ func diskScenarios() []Scenario {
 				At(29*time.Second, Restart(Victims)), // in case the node exited
 			},
 			Bounds: tightBounds,
-		}, cross([]SetUp{FailingDisks}, LeaderCutOff, LeaderKilled, MajorityRestarted, AllRestarted, PowerFailure)...),
+		},
 		{
 			Name: "faults-at-calls",
 			Claim: "A node loses no acknowledged write when one of its system calls stalls or fails, or when it " +

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"slices"
 	"time"
 
 	"muster/checker/history"
@@ -26,9 +25,6 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 
 // machineScenarios returns the scenarios of machine, process and membership faults.
 func machineScenarios() []Scenario {
-	beforeRestarts := slices.Concat([]SetUp{LaggingNode, EarlierFailover}, wrongClocks)
-	restarts := slices.Concat(cross([]SetUp{AbsentNode}, MajorityRestarted),
-		cross(beforeRestarts, MajorityRestarted, AllRestarted))
 	return []Scenario{
 		{
 			Name:  "rolling-upgrade",
@@ -118,10 +114,10 @@ func machineScenarios() []Scenario {
 			Bounds: tightBounds,
 			Expect: expectCorrect.With(Expect{verdict.Unblocked: verdict.Holds}),
 		},
-		withEpisodes(Scenario{
+		{
 			Name: "power-cut",
 			Claim: "After all nodes lose power at once, every acknowledged write is still there, and clients " +
-				"reconnect. That also holds if a clock is wrong, a node lags or the leader is new.",
+				"reconnect.",
 			Source: "A power failure in a rack or data centre; Raft survives it only if every node synced what it " +
 				"acknowledged.",
 			Plan: Plan{
@@ -130,18 +126,17 @@ func machineScenarios() []Scenario {
 			},
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.WriteRefused},
-		}, cross(beforeRestarts, PowerFailure)...),
-		withEpisodes(Scenario{
+		},
+		{
 			Name: "all-restarted",
 			Claim: "When all nodes are killed at once and restarted 6 s later, every acknowledged write is still " +
-				"there, and clients reconnect. That also holds for a majority, and if a clock is wrong, a node lags " +
-				"or the leader is new.",
+				"there, and clients reconnect.",
 			Source: "A deployment that restarts all pods together, " +
 				"or an operator who restarts a cluster that is stuck.",
 			Plan:      oneFault(Kill(Leader, Others), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.WriteRefused},
-		}, restarts...),
+		},
 		{
 			Name:    "minority-down",
 			Claim:   "Two unresponsive nodes of five do not delay replication among the other three beyond 3 s.",

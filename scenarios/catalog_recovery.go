@@ -115,19 +115,19 @@ func recoveryScenarios() []Scenario {
 			Bounds:  bounds,
 			Expect:  expectUnderLightLoad,
 		},
-		withEpisodes(Scenario{
+		{
 			Name: "snapshot-installed",
 			Claim: "A running node that has fallen behind the leader's log drops what was deleted meanwhile, and " +
-				"gains what was created. Snapshots survive a power failure.",
+				"gains what was created.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 5.1: a snapshot replaces a follower's state. " +
 				"Unlike a restart, this starts from a state that is not empty.",
 			Profiles: bothProfiles,
-			Cluster:  Cluster{Nodes: 3, Arguments: snapshotting, Disk: StrictDisk},
+			Cluster:  Cluster{Nodes: 3, Arguments: snapshotting},
 			Load:     lightLoad(namespaceClients(16*time.Second, 45*time.Second)...),
 			Plan:     Plan{At(11*time.Second, Rejecting(Isolate(Node(3)))), At(24*time.Second, Heal())},
 			Bounds:   bounds,
 			Expect:   expectUnderLightLoad.With(Expect{verdict.Services: verdict.Holds}),
-		}, cross([]SetUp{LaggingNode, AbsentNode, FailingDisks}, PowerFailure)...),
+		},
 		{
 			Name: "torn-batches",
 			Claim: "A node that repeatedly loses power while it writes several entries at once restarts every time, " +

@@ -12,23 +12,15 @@ func standingScenarios() []Scenario {
 	// A light load keeps these runs cheap. They depend on the state of the cluster, not on races with requests.
 	load := defaultLoad()
 	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
-	skewedNodeAway := []Episode{
-		{Trigger: MajorityRestarted, Members: []int{2, 1, 3}},
-		{
-			SetUp: LaggingNode, Trigger: LeaderKilled, Members: []int{1, 3, 2},
-			Lead: 25 * time.Second, Lasts: 5 * time.Second,
-		},
-	}
 	return []Scenario{
-		withEpisodes(Scenario{
-			Name: "standing-skew",
-			Claim: "A cluster in which one clock stays a minute ahead works as if all clocks were right, also when that " +
-				"node restarts or is cut off.",
+		{
+			Name:     "standing-skew",
+			Claim:    "A cluster in which one clock stays a minute ahead works as if all clocks were right.",
 			Source:   "A host without NTP. Nobody notices, so the skew is the cluster's normal state.",
 			Profiles: bothProfiles,
 			Load:     load,
 			Plan:     Plan{Around(10*time.Second, injectWithin, ClockOffset(Node(2), time.Minute))},
-		}, skewedNodeAway...),
+		},
 		{
 			Name: "standing-one-way-cut",
 			Claim: "When nothing that one follower sends arrives, for good, the other nodes serve their clients " +

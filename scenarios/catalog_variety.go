@@ -63,11 +63,6 @@ func varietyScenarios() []Scenario {
 			Source: "Nacos's leases and cleaners: 30 s for UDP subscriptions, " +
 				"60 s for empty services and overrides, 180 s for copies of clients.",
 			Load: quietLoad(),
-			// A timer that follows the wall clock is then late by more than any lease.
-			Plan: Plan{
-				{At: quietFrom, Episode: string(ClockBack), Fault: ClockJump(Node(2), -time.Hour)},
-				At(quietFrom+LongQuiet, ClockReset(Victims)),
-			},
 		},
 	} {
 		s.Expect = expectUnderVariedLoad

@@ -60,7 +60,6 @@ func (s *Scenario) compareWithOriginal() error {
 // asFormerlyPrinted returns a built-in scenario as releases up to 8d1f950b printed it, so that their copies still
 // follow the system under test.
 func (s Scenario) asFormerlyPrinted() Scenario {
-	s = s.WithoutEpisodes()
 	switch s.Name {
 	case "connections-silent":
 		s.Load.EphemeralClients = defaultLoad().EphemeralClients
@@ -71,7 +70,7 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Load.ReadShare = defaultLoad().ReadShare
 	case "power-cut":
 		s.Plan[0].AfterWrite = false
-	case "snapshot-installed", "lying-disks":
+	case "lying-disks":
 		s.Cluster.Disk = ""
 	}
 	s = s.withPartsOf(nil)

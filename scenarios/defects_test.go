@@ -28,7 +28,6 @@ var defective = []struct {
 	{"consensus/ackBeforeCommit", "leader-isolated", manyWrites, []verdict.Property{verdict.Linearizable}},
 	{"consensus/ackBeforeCommit", "leader-isolated", lastWrites, []verdict.Property{verdict.Durable}},
 	{"consensus/leaseReads", "leader-isolated", nil, []verdict.Property{verdict.Linearizable}},
-	{"consensus/wallClockLease", "clock-storm", nil, []verdict.Property{verdict.Linearizable}},
 	{"storage/neverSync", "power-cut", nil, []verdict.Property{verdict.Durable}},
 	{"distro/skipSync", "calm", nil, []verdict.Property{verdict.Converged, verdict.NoLoss}},
 	{"liveness/neverExpire", "silent-clients", nil, []verdict.Property{verdict.Expiry, verdict.NoGhost}},

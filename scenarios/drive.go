@@ -315,10 +315,7 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 		switch {
 		case errors.Is(err, ErrUnsupported):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipUnsupported
-			e.run.Claim = claimOfFirstAct(e.run.Claim)
-			if number <= len(e.scenario.firstAct()) { // the run no longer tests that either
-				e.run.Claim = ""
-			}
+			e.run.Claim = "" // the run no longer tests it
 		case errors.Is(err, ErrNoBackup):
 			record.At, record.Skipped, record.SkipCause = e.stage.Now(), err.Error(), run.SkipNoTarget
 		case err != nil:

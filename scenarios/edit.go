@@ -27,11 +27,8 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 		edited.File = file
 		return edited, err
 	}
-	if size, resizes := values["cluster.nodes"]; resizes {
-		s = s.WithoutEpisodes() // they name their nodes
-		if nodes, err := strconv.Atoi(size); err == nil && s.isRolling() && nodes <= MaxNodes {
-			s = s.Enlarged(nodes)
-		}
+	if nodes, err := strconv.Atoi(values["cluster.nodes"]); err == nil && s.isRolling() && nodes <= MaxNodes {
+		s = s.Enlarged(nodes)
 	}
 	d, index, err := s.document()
 	if err != nil {

@@ -1,7 +1,6 @@
 package scenarios_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -48,57 +47,4 @@ func TestAnEpisodeOverlapsItsFaults(t *testing.T) {
 	} {
 		require.Equal(t, c.want, c.episode.Plan(10*s), name)
 	}
-}
-
-// hasSteps reports whether a plan has the faults of some steps in a row, at any times.
-func hasSteps(plan, steps scenarios.Plan) bool {
-	same := func(a, b scenarios.Step) bool {
-		return a.Fault.Kind == b.Fault.Kind && a.Fault.Parameters == b.Fault.Parameters &&
-			slices.Equal(a.Fault.On, b.Fault.On) && a.AfterWrite == b.AfterWrite
-	}
-	for from := 0; from+len(steps) <= len(plan); from++ {
-		if slices.EqualFunc(plan[from:from+len(steps)], steps, same) {
-			return true
-		}
-	}
-	return false
-}
-
-func TestTheCatalogCrossesSetUpsWithTriggers(t *testing.T) {
-	setUps := []scenarios.SetUp{
-		scenarios.ClockBack, scenarios.ClockForward, scenarios.ClockFrozen, scenarios.ClockDrifting,
-		scenarios.LaggingNode, scenarios.FailingDisks, scenarios.EarlierFailover,
-	}
-	triggers := []scenarios.Trigger{
-		scenarios.LeaderCutOff, scenarios.LeaderKilled, scenarios.MajorityRestarted, scenarios.AllRestarted,
-		scenarios.PowerFailure,
-	}
-	catalog := scenarios.Catalog()
-	for _, setUp := range setUps {
-		for _, trigger := range triggers {
-			episode := scenarios.Episode{SetUp: setUp, Trigger: trigger}
-			isIn := func(s scenarios.Scenario) bool { return hasSteps(s.Plan, episode.Plan(0)) }
-			require.True(t, slices.ContainsFunc(catalog, isIn), "no scenario has %s", episode)
-		}
-	}
-}
-
-func TestOnlyTheCatalogLosesItsEpisodes(t *testing.T) {
-	whole, err := scenarios.Find("all-restarted")
-	require.NoError(t, err)
-	short := whole.WithoutEpisodes()
-	require.Equal(t, whole.Plan[:2], short.Plan)
-	require.Less(t, short.Lasts, whole.Plan[2].At)
-	require.NoError(t, short.Validate())
-
-	slower, err := whole.Edited(map[string]string{"bounds.detect": "55s"})
-	require.NoError(t, err)
-	require.Len(t, slower.WithoutEpisodes().Plan, 2)
-	alone, err := whole.Edited(map[string]string{"cluster.nodes": "2"})
-	require.NoError(t, err)
-	require.Len(t, alone.Plan, 2, "the episodes name three nodes")
-
-	written := whole
-	written.File = "mine.yaml"
-	require.Equal(t, whole.Plan, written.WithoutEpisodes().Plan)
 }

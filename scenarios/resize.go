@@ -22,23 +22,19 @@ func (s Scenario) Enlarged(nodes int) Scenario {
 	end := 2 * written
 	turn := s.Plan[end-2 : end]
 	period := turn[0].At - s.Plan[end-4].At
-	plan := slices.Clone(s.Plan[:end])
+	plan := slices.Clone(s.Plan)
 	for number := written + 1; number <= nodes; number++ {
 		turn = turn.after(period)
 		turn[0].Fault.On = []Role{Node(number)}
 		plan = append(plan, turn...)
 	}
-	episodes := s.Plan[end:]
-	if len(episodes) > 0 {
-		plan = append(plan, episodes.after(s.heldUntil(turn[1])-episodes[0].At)...)
-	}
 	s.Plan = plan
 	return s.scheduled(allTimes)
 }
 
-// isRolling reports whether the first act stops and starts each of several nodes in turn.
+// isRolling reports whether the plan stops and starts each of several nodes in turn.
 func (s Scenario) isRolling() bool {
-	plan := s.firstAct()
+	plan := s.Plan
 	if s.Cluster.Nodes < 2 || len(plan) != 2*s.Cluster.Nodes {
 		return false
 	}

@@ -75,7 +75,7 @@ func verdictsOn(
 	require.NoError(t, err)
 	require.Len(t, plan.Injections, len(resolved(t, scenario, seed).Scenario().Plan))
 	for _, injection := range plan.Injections {
-		// A defect can leave a cluster without the leader that a later episode aims at.
+		// A defect can leave a cluster without the leader that a later step aims at.
 		lacksTarget := injection.SkipCause == run.SkipNoTarget && len(scenario.Cluster.Defects()) > 0
 		require.Truef(t, injection.Skipped == "" || injection.Ends() || lacksTarget,
 			"%s: simulated machines support every fault", injection.Text)

@@ -286,7 +286,7 @@ type Step struct {
 	// Postpones makes all later steps as late as this one is, for example after a wait for slow restarts. Reading sets
 	// it for Fault.For.
 	Postpones bool `json:"postpones,omitempty"`
-	// Episode names the episode of the catalog that begins with this step; see [Scenario.WithoutEpisodes].
+	// Episode is a label that stored scenarios may have. It has no effect.
 	Episode string `json:"episode,omitempty"`
 	// Fault is the fault to inject.
 	Fault Fault `json:"fault" flat:"*"`

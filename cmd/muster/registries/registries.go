@@ -212,15 +212,8 @@ func (c Comparison) rows(ctx context.Context, e entry) (rows, publishable []comp
 // jobs returns an entry's runs of a scenario, and those among them that must be made.
 func (c Comparison) jobs(ctx context.Context, e entry, s scenarios.Scenario) (all, missing []scenarios.Job, _ error) {
 	d := e.spec.Description
-	if slices.Contains(c.Scenarios, s.Name) {
-		d.Server.Settings.Production = true // a table compares the products as they are deployed
-		d.Placement.Covers = func(steps scenarios.Plan) error {
-			if len(steps) > 0 && steps[0].Episode != "" {
-				return errors.New("a table measures only the first fault")
-			}
-			return nil
-		}
-	}
+	// A table compares the products as they are deployed.
+	d.Server.Settings.Production = slices.Contains(c.Scenarios, s.Name)
 	s, omitted, err := fit.Adapt(d, s)
 	if err != nil {
 		return nil, nil, err

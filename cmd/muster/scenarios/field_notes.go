@@ -443,7 +443,7 @@ var notes = withObjectives(map[string]note{
 		"not come before `at` plus `within`."},
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
 		"after `at`. `within` is then the longest wait, after which the fault comes anyway."},
-	"plan.episode":    {says: "Written by muster: the episode of a built-in scenario that begins with this step."},
+	"plan.episode":    {says: "A label that stored scenarios may have. It has no effect."},
 	"plan.postpones":  {says: "Written by muster for `for`: if this step is late, so are all later ones."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},

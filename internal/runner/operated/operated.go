@@ -28,8 +28,8 @@ func Hosts(urls []string) (hosts []string) {
 	return hosts
 }
 
-// HasFaults reports whether a scenario has steps that it cannot do without.
-func HasFaults(s scenarios.Scenario) bool { return len(s.WithoutEpisodes().Plan) > 0 || s.Draw != nil }
+// HasFaults reports whether a scenario has planned or drawn steps.
+func HasFaults(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
 
 // Cluster is a running cluster that suffers faults.
 type Cluster struct {
@@ -39,12 +39,9 @@ type Cluster struct {
 	Commands *runbook.File
 }
 
-// Operated returns the cluster's spec with the faults that it may get.
+// Operated returns the cluster's spec, which allows faults.
 func (c Cluster) Operated() source.Spec {
 	c.Spec.Operated = true
-	if c.Commands != nil {
-		c.Spec.Covers = c.Commands.Covers
-	}
 	return c.Spec
 }
 

@@ -118,7 +118,7 @@ func TestCovers(t *testing.T) {
 	} {
 		scenario, err := scenarios.Find(name)
 		require.NoError(t, err)
-		if err := f.Covers(scenario.WithoutEpisodes().Plan); want == "" {
+		if err := f.Covers(scenario.Plan); want == "" {
 			require.NoError(t, err, name)
 		} else {
 			require.Regexp(t, want, err, name)

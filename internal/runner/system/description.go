@@ -136,8 +136,6 @@ type Placement struct {
 	Stage string
 	// URLs are the base URLs of the nodes, if muster does not start them.
 	URLs []string
-	// Covers returns why some steps cannot be injected into real processes, or nil. It is nil if that is not known.
-	Covers func(scenarios.Plan) error
 }
 
 // IsSimulated reports whether runs are simulated: they can be forked and measured, and their machines can lose power.

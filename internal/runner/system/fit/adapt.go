@@ -23,7 +23,7 @@ import (
 // also returns everything that it has removed. It returns an error, with the reason, if the system cannot run the
 // scenario.
 func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scenario, removed []run.Omission, _ error) {
-	if err := refusesSteps(d, scenario.WithoutEpisodes()); err != nil {
+	if err := refusesSteps(d, scenario); err != nil {
 		return scenario, nil, err
 	}
 	d, err := ForRelease(d, scenario)
@@ -69,7 +69,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if hasObjectives(scenario) {
 		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
 	}
-	removed = slices.Concat(removed, unseen, untestedClaim(d, scenario), describeHarshSettings(scenario))
+	removed = slices.Concat(removed, unseen, describeHarshSettings(scenario))
 	if err := scenario.CheckSize(); err != nil && !scenario.IsBuiltIn() {
 		return scenario, nil, fmt.Errorf("%s, with the length that this system and its settings need: %w",
 			scenario.File, err)
@@ -107,7 +107,7 @@ func steps(d system.Description, s scenarios.Scenario) []step {
 		{true, vary, protocolReasons(d.Clients.Protocol)},
 		{true, toLibrary, libraryReasons()},
 		{true, imitate, imitationReasons()},
-		{isLive, toLiveFaults, liveFaultReasons(d, s)},
+		{isLive, toAllNodes, nil},
 		{isLive, forRealProcesses, processReasons()},
 		{denied != "", withoutPersistent, reasons{"": denied}},
 		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},

@@ -18,7 +18,6 @@ import (
 // them all. A scenario that cannot run on real Nacos keeps its expectations too, except for linearizable reads, which
 // Nacos does not offer. The run gets time for slow restarts, unless the scenario already asks for Nacos.
 func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
-	scenario = scenario.WithoutEpisodes()
 	fitted := judgedAsNacos(scenario)
 	if !scenario.Cluster.AsNacos {
 		fitted = WithRestarts(fitted, scenario.Lasts, max(scenarios.NacosRestarts, postponement(scenario.Plan)))

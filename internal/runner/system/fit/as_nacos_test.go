@@ -25,7 +25,7 @@ func TestAsNacosIsJudgedLikeRealNacos(t *testing.T) {
 		if fit.Skips(released.Description, scenario) != "" {
 			continue
 		}
-		real, _, err := fit.Adapt(released.Description, scenario.WithoutEpisodes())
+		real, _, err := fit.Adapt(released.Description, scenario)
 		require.NoError(t, err)
 		if real.Load.Variety.Basic { // the node gets more clients, and keeps their checks, reads and bounds
 			require.Subset(t, imitated.Expect, real.Expect, scenario.Name)

@@ -49,9 +49,6 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 			add(run.NotInjected, string(kind), "plan")
 		}
 	}
-	if after.Claim != before.Claim {
-		add(run.NotJudged, lostClaim(before, after), "plan")
-	}
 	lost := lostFields(before, after)
 	for _, field := range lostVariety(before.Load.Variety, after.Load.Variety) {
 		add(run.NotApplied, field, fieldVariety)
@@ -151,7 +148,6 @@ func protocolReasons(protocol model.Protocol) reasons {
 // imitationReasons explains what imitate leaves out.
 func imitationReasons() reasons {
 	why := contractReasons(realNacos())
-	why["plan"] = "--as-nacos runs no episodes"
 	why[fieldAsNacos] = "only muster's own node has that mode"
 	why[fieldNacosRelease] = why[fieldAsNacos]
 	return why

@@ -18,6 +18,11 @@ import (
 // simulatedOnly are the properties that are measured in a fork of the run.
 var simulatedOnly = []verdict.Property{verdict.Released, verdict.Unblocked}
 
+// toAllNodes lets a plan reach all nodes of a target.
+func toAllNodes(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+	return s.Enlarged(len(d.Placement.URLs)), nil
+}
+
 // forRealProcesses removes what only simulated machines offer.
 func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
 	for _, property := range simulatedOnly {
@@ -68,7 +73,7 @@ func hasSteps(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != n
 // that they write.
 func faultless() (names []string) {
 	for _, s := range scenarios.Catalog() {
-		if !hasSteps(s.WithoutEpisodes()) && target.CheckOwnership(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
+		if !hasSteps(s) && target.CheckOwnership(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
 			names = append(names, s.Name)
 		}
 	}
@@ -103,9 +108,6 @@ const quiet = 8 * time.Second
 
 // ToContractInRealTime is like [ToContract], but adds the time that real processes need.
 func ToContractInRealTime(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	if d.Can.StartNodes { // on a target, a slow restart postpones the later steps
-		scenario = scenario.OnlyEpisodes(func(scenarios.Plan) bool { return true }, d.Timers.Restart)
-	}
 	planned := scenario.Lasts
 	scenario, err := ToContract(d, scenario)
 	if err != nil {

@@ -29,7 +29,8 @@ func Host(ctx context.Context, spec source.Resolved) (fit.Host, error) {
 }
 
 // keepRunnable returns the error of fit.OnHost for the first scenario that cannot run live. If mayDrop is set, it moves
-// such scenarios to NotRun instead. It writes to log which optional faults the others will skip.
+// such scenarios to NotRun instead. It writes to log which optional faults the others will skip, and records that
+// their claims are then not judged.
 func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDrop bool, log io.Writer) error {
 	if !fit.RunsOnHost(spec.Description) {
 		return nil
@@ -44,7 +45,13 @@ func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDr
 			return refusal
 		default:
 			runnable = append(runnable, s)
-			printSkippedFaults(log, s.Name, fit.MaySkip(spec.Description, s, host))
+			skipped := fit.MaySkip(spec.Description, s, host)
+			printSkippedFaults(log, s.Name, skipped)
+			if title := s.Varied.Title(s.Name); len(skipped) > 0 {
+				why := fmt.Sprintf("%s cannot be injected: %s", skipped[0].What, skipped[0].Why)
+				untested := run.Omission{Kind: run.NotJudged, What: "the claim of " + s.Name, Why: why}
+				all.Omitted[title] = append(all.Omitted[title], untested)
+			}
 		}
 	}
 	all.Scenarios = runnable

@@ -34,7 +34,7 @@ func Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	d := fit.WithHost(spec.Description, host)
+	d := spec.Description
 	fitted, err := fit.All(d, chosen)
 	if err != nil {
 		return nil, nil, err

@@ -60,9 +60,7 @@ type Spec struct {
 	// LinearizableReads is set if a Target with Nacos's API has shown that it offers such reads.
 	LinearizableReads bool
 	// Operated allows scenarios with faults on a Target. Package command/live then injects or observes them.
-	// Covers, if not nil, returns why the operator's commands cannot inject some steps.
 	Operated bool
-	Covers   func(scenarios.Plan) error `json:"-"`
 	// Tried is set if the system has run before, and so needs no first check.
 	Tried bool
 
@@ -223,7 +221,6 @@ func (s Spec) place(d system.Description) system.Description {
 	case len(s.Target) > 0:
 		d = d.OnTarget(s.Target)
 		d.Can.InjectFaults = s.Operated
-		d.Placement.Covers = s.Covers
 		if d.Can.SpeakNacos { // it may be any implementation
 			d.Server.Name = "the target"
 			d.Can.ReadLinearizably = s.LinearizableReads

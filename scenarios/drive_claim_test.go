@@ -13,7 +13,6 @@ func TestALiveRunClaimsOnlyWhatItInjects(t *testing.T) {
 	require.NoError(t, err)
 	for refused, claim := range map[run.Kind]string{
 		run.KindCrash:     storm.Claim,
-		run.KindIsolate:   storm.WithoutEpisodes().Claim,
 		run.KindClockJump: "",
 	} {
 		stage := &fakeStage{
