@@ -34,6 +34,9 @@ type ScenarioSet struct {
 	Protocol string `json:"protocol,omitempty"`
 	// Nodes is Result.Nodes: empty for muster's own nodes without defects.
 	Nodes string `json:"nodes,omitempty"`
+	// Definition and Harsh are those of run.Run.
+	Definition string `json:"definition,omitempty"`
+	Harsh      bool   `json:"harsh,omitempty"`
 	// Seeds are sorted.
 	Seeds    []uint64     `json:"seeds"`
 	Verdicts []VerdictSet `json:"verdicts"`
@@ -88,9 +91,10 @@ type FigureSet struct {
 func NewSet(results []Result) Set {
 	set := Set{Format: SetFormat, Scenarios: []ScenarioSet{}}
 	for _, g := range groups(results) {
+		first := g.results[0].Run
 		one := ScenarioSet{
 			Scenario: g.scenario, Stage: g.stage, Profile: g.profile, Protocol: g.protocol, Nodes: g.nodes,
-			results: g.results,
+			Definition: first.Definition, Harsh: first.Harsh, results: g.results,
 		}
 		for _, property := range g.properties() {
 			one.Verdicts = append(one.Verdicts, VerdictSet{Property: property})

@@ -17,6 +17,9 @@ import (
 // A figure is worse if its values rank worse than chance allows, and its median is worse by a relevant amount or a
 // quarter of its runs are far worse than any of the base. It is tested per scenario and across scenarios.
 //
+// If the sides have run different versions of a scenario, its figures are not compared, and a new failure in it is
+// undecided.
+//
 // All tests together stay within regression.FalseAlarm, whichever seeds the sides have.
 func Compare(base, changed Set) Comparison {
 	c := setComparison{
@@ -64,6 +67,20 @@ func (m match) title() string { return cmp.Or(m.base.title(), m.changed.title())
 
 func (m match) hasBase() bool { return m.base.Scenario != "" }
 
+// whyUnlike returns why the two sides have not run the same scenario, or "".
+func (m match) whyUnlike() string {
+	areKnown := m.base.Definition != "" && m.changed.Definition != ""
+	baseIsOlder := m.base.Definition == "" && m.changed.Harsh && !m.base.Harsh
+	switch {
+	case !m.hasBase():
+	case areKnown && m.base.Definition != m.changed.Definition, baseIsOlder:
+		return otherScenario
+	case m.base.Harsh != m.changed.Harsh:
+		return harshOnOneSide
+	}
+	return ""
+}
+
 // match finds the scenarios that both sides have, followed by those of only the changed build.
 func (c *setComparison) match(base, changed Set) {
 	for _, was := range base.Scenarios {
@@ -106,6 +123,10 @@ func (s Set) find(like ScenarioSet) (found ScenarioSet, ok bool) {
 
 func (c *setComparison) compareFigures(m match) {
 	if !m.hasBase() {
+		return
+	}
+	if why := m.whyUnlike(); why != "" {
+		c.note(m.title(), sidenote{why, "the figures of " + m.title()})
 		return
 	}
 	var compared []string

@@ -17,6 +17,8 @@ import (
 // Further reasons for which figures of finished runs are not compared. Each continues "Not compared, because".
 const (
 	probeOnOneSide = "only one side ran with --failover-probe"
+	otherScenario  = "the scenario has changed since the base ran it (write the baseline again)"
+	harshOnOneSide = "only one side had harsh settings"
 	otherUnit      = "their units differ"
 	otherMeaning   = "an earlier release measured them differently (write the baseline again)"
 )

@@ -488,6 +488,42 @@ func notCompared(c Comparison) (all []string) {
 	return all
 }
 
+func TestABaselineOfAScenarioThatHasChangedIsNamedAndIsNoRegression(t *testing.T) {
+	type version struct {
+		definition string
+		harsh      bool
+	}
+	set := func(of version, v VerdictSet, failover float64) Set {
+		v.Expected = verdict.Holds
+		s := setOf(v, from(failover, 1, 8)...)
+		s.Scenarios[0].Definition = of.definition
+		s.Scenarios[0].Harsh = of.harsh
+		return s
+	}
+	for name, c := range map[string]struct {
+		base, changed version
+		why           string
+	}{
+		"the same":                  {version{"a", true}, version{"a", true}, ""},
+		"not known":                 {version{}, version{"a", false}, ""},
+		"edited":                    {version{"a", true}, version{"b", true}, otherScenario},
+		"before harsh settings":     {version{}, version{"a", true}, otherScenario},
+		"--settings on one of them": {version{"a", true}, version{"a", false}, harshOnOneSide},
+	} {
+		base := set(c.base, VerdictSet{Holds: 8}, 2000)
+		slower := Compare(base, set(c.changed, VerdictSet{Holds: 8}, 9000))
+		failing := Compare(base, set(c.changed, VerdictSet{Violated: 7, Holds: 1}, 2000))
+		if c.why == "" {
+			require.True(t, isWorse(slower), name)
+			require.True(t, isWorse(failing), name)
+			continue
+		}
+		require.Equal(t, "no worse; not everything was compared", slower.shown().Headline, name)
+		require.Equal(t, []string{c.why + ": the figures of leader-isolated"}, notCompared(slower), name)
+		require.Equal(t, regression.Undecided, failing.Outcome, name)
+	}
+}
+
 func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testing.T) {
 	set := func(format int, outage float64) Set {
 		s := setOf(VerdictSet{Expected: verdict.Holds, Holds: 8}, from(outage, 1, 8)...)

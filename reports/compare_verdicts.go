@@ -24,8 +24,9 @@ func (c *setComparison) compareVerdicts(m match) {
 			c.testVerdict(m, s, was, is)
 			continue
 		}
-		s.Confirmed = is.worstOutcome() != ""
-		if m.hasBase() && !s.Confirmed {
+		fails := is.worstOutcome() != ""
+		s.Confirmed = fails && m.whyUnlike() == ""
+		if m.hasBase() && !fails {
 			c.note(m.title(), sidenote{regression.OnlyInChanged, "property " + string(is.Property)})
 		}
 	}
@@ -53,6 +54,9 @@ func (c *setComparison) testVerdict(m match, s *regression.Series, was, is Verdi
 	isNew := worstOfChanged > worstOfBase
 	if worstOfChanged > 0 && !isNew {
 		c.sharedFailures = append(c.sharedFailures, s)
+	}
+	if m.whyUnlike() != "" { // the base might fail too
+		return
 	}
 	if isNew && m.failsWithSeedOfBase(is) && !c.baseHasFailure(is) {
 		s.Confirmed = true

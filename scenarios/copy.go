@@ -2,6 +2,8 @@ package scenarios
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -19,6 +21,17 @@ func (s Scenario) ExpectsAsBuiltIn() bool { return s.IsBuiltIn() || s.open.expec
 // HasDefaults reports whether the scenario is from a file that is not complete, and so has a default for each field
 // that it omits. The files that muster writes are complete.
 func (s Scenario) HasDefaults() bool { return s.open.any }
+
+// WithDefinition returns a built-in scenario with a hash of what happens in it as its Definition. It must not have been
+// fitted yet, so that the hash is the same for every system. What the user has written or varied gets none.
+func (s Scenario) WithDefinition() Scenario {
+	if s.IsBuiltIn() && len(s.Varied.Values) == 0 && s.Definition == "" {
+		happens := Scenario{Cluster: s.Cluster, Load: s.Load, Plan: s.Plan, Draw: s.Draw, Lasts: s.Lasts}
+		happens.Load.FailoverProbe = 0 // a flag adds it
+		s.Definition = fmt.Sprintf("%.6x", sha256.Sum256([]byte(happens.Text())))
+	}
+	return s
+}
 
 // AsCopy returns the scenario as it is printed for a user's file. CopyOf then names the built-in scenario whose
 // expectations it has, if there is one.

@@ -59,6 +59,8 @@ func newExecution(stage Stage, resolved Resolved, folder run.Folder) (*Execution
 	}
 	e.run.ZoneDelay, e.run.WrittenBounds = scenario.Cluster.longestDelay(), scenario.writtenBounds
 	e.run.Phase = e.phase
+	e.run.Harsh = scenario.Harsh
+	e.run.Definition = scenario.Definition
 	if stage.Name() != StageSimulated {
 		e.run.Began = time.Now()
 	}

@@ -61,6 +61,7 @@ func ResolveRun(r run.Run) (Resolved, error) {
 	}
 	s.Varied = r.Varied
 	s.Known = r.Known
+	s.Definition = r.Definition
 	return Resolve(s, r.Seed)
 }
 

@@ -81,6 +81,8 @@ type Scenario struct {
 	Harsh bool `json:"harsh,omitempty"`
 	// Varied holds the values that --vary has given to the scenario, for the titles and commands of its runs.
 	Varied run.Variation `json:"-"`
+	// Definition becomes run.Run.Definition; see [Scenario.WithDefinition].
+	Definition string `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
 	Known run.Known `json:"-"`
 	// SettingsFlag is the argument of --settings, if any, for the commands of its runs.

@@ -119,6 +119,11 @@ type Run struct {
 	Changes []Change `json:"changes,omitempty"`
 	// WrittenBounds names the bounds that the scenario's file sets. It is nil if that is not known.
 	WrittenBounds []string `json:"written_bounds,omitzero"`
+	// Definition identifies what a built-in scenario was before it was fitted, so that a comparison notices when muster
+	// has changed it. It is empty for other scenarios, and if it is not known.
+	Definition string `json:"definition,omitempty"`
+	// Harsh is set if the scenario had harsh settings.
+	Harsh bool `json:"harsh,omitempty"`
 	// Varied holds the values that --vary gave to the scenario. Details has the scenario with these values.
 	Varied Variation `json:"varied,omitzero"`
 	// Phase is set if the seed has chosen when the plan begins.

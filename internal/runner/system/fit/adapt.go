@@ -40,6 +40,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		written = scenario.Bounds
 	}
 	original := scenario
+	scenario = scenario.WithDefinition()
 	for _, step := range steps(d, scenario) {
 		fitted, err := step.fit(d, scenario)
 		if err != nil {

@@ -41,6 +41,18 @@ func TestBuiltInScenariosGetHarshSettingsAndKeepTheirBounds(t *testing.T) {
 	require.Equal(t, saved.Text(), again.Text(), "a saved run is judged by the same bounds")
 }
 
+func TestTheDefinitionOfAScenarioFollowsItsPlanAndNotTheSystem(t *testing.T) {
+	own, _ := adapted(t, system.OwnNode(), "leader-killed")
+	other, _ := adapted(t, system.Registry(etcd.Registry{}, "").OnProcesses(), "leader-killed")
+	require.NotEmpty(t, own.Definition)
+	require.Equal(t, own.Definition, other.Definition)
+
+	s := found(t, "leader-killed")
+	require.Equal(t, own.Definition, s.WithFailoverProbe().WithDefinition().Definition)
+	s.Plan[0].At += time.Second
+	require.NotEqual(t, own.Definition, s.WithDefinition().Definition)
+}
+
 func TestWhatAScenarioSetsIsNotMadeHarsher(t *testing.T) {
 	s, _ := adapted(t, system.OwnNode(), "lying-disks")
 	require.Equal(t, scenarios.Ext4Disk, s.Cluster.Disk)
