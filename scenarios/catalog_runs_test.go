@@ -98,27 +98,18 @@ func TestCatalog(t *testing.T) {
 		})
 	}
 	if *scenarioFlag == "" && !testing.Short() {
-		// A series of episodes leaves the cluster no time to become stable, so its share is counted apart.
-		requireJudgedShare(t, jobs, verdicts, false, 0.87)
-		requireJudgedShare(t, jobs, verdicts, true, 0.70)
+		requireJudgedShare(t, verdicts, 0.87)
 	}
 }
 
-// requireJudgedShare requires that no-loss has judged a share of the listed instances, in the runs with episodes or in
-// those without.
-func requireJudgedShare(
-	t *testing.T, jobs []scenarios.Job, verdicts []map[verdict.Property]verdict.Verdict, withEpisodes bool,
-	share float64,
-) {
+// requireJudgedShare requires that no-loss has judged a share of the listed instances.
+func requireJudgedShare(t *testing.T, verdicts []map[verdict.Property]verdict.Verdict, share float64) {
 	var judged, total int
-	for i, job := range jobs {
-		hasEpisodes := len(job.Scenario.WithoutEpisodes().Plan) < len(job.Scenario.Plan)
-		if hasEpisodes == withEpisodes {
-			judged += verdicts[i][verdict.NoLoss].Coverage.Judged
-			total += verdicts[i][verdict.NoLoss].Coverage.Total
-		}
+	for _, of := range verdicts {
+		judged += of[verdict.NoLoss].Coverage.Judged
+		total += of[verdict.NoLoss].Coverage.Total
 	}
-	t.Logf("no-loss has judged %d of %d listed instances (episodes: %v)", judged, total, withEpisodes)
+	t.Logf("no-loss has judged %d of %d listed instances", judged, total)
 	require.Greater(t, float64(judged), share*float64(total), "faults excuse too many listed instances")
 }
 

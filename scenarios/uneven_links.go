@@ -15,7 +15,7 @@ func (d Deployment) unevenDelays() map[Link]time.Duration {
 			pairs = append(pairs, Link{NodeName(one), NodeName(other)})
 		}
 	}
-	random := seeding{d.Seed, d.Scenario}.stream("links")
+	random := seeding{seed: d.Seed}.stream("links") // without the name, because scenarios share their start
 	random.Shuffle(len(pairs), func(i, j int) { pairs[i], pairs[j] = pairs[j], pairs[i] })
 	choices := []time.Duration{c.UnevenLinks, c.UnevenLinks / 10, c.UnevenLinks * 2 / 5}
 	delays := map[Link]time.Duration{}

@@ -16,6 +16,9 @@ func TestTheSeedChoosesWhichNodesAreFarApart(t *testing.T) {
 	far := map[Link]bool{}
 	for seed := range uint64(40) {
 		d := Deployment{Seed: seed, Cluster: Cluster{Nodes: 3, UnevenLinks: 50 * ms}}
+		other := d
+		other.Scenario = "forked"
+		require.Equal(t, d.Distances(machines), other.Distances(machines), "a fork keeps the links of its trunk")
 		var delays []time.Duration
 		for _, distance := range d.Distances(machines) {
 			delays = append(delays, distance.Delay)
