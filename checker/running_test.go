@@ -43,6 +43,39 @@ func TestAnExitUnderADiskFault(t *testing.T) {
 	})
 }
 
+// failedCallAt records when a fault last failed a call of the process that exited; 0 for never.
+func (s *sketch) failedCallAt(t float64) *sketch {
+	for _, exits := range [][]history.Exit{s.in.DataLoss.DuringFault, s.in.DataLoss.AfterRepair} {
+		for i := range exits {
+			exits[i].WatchedCalls = true
+			exits[i].FailedCallAt = at(t)
+		}
+	}
+	return s
+}
+
+func TestAnExitNeedsAFailedCall(t *testing.T) {
+	const refuses = "exit status 1: the log has a gap"
+	afterRepair := func() *sketch { return exitsAfterRepair(refuses).tolerating(ExitAfterRepair) }
+	// secondFault has an earlier fault of that disk, from 0.1 s to its repair.
+	secondFault := func(repaired float64) *sketch {
+		s := exitsUnder(run.KindFullDisk, refuses).fault(run.KindDiskErrors, 0.1, repaired).on("n3").
+			step(run.KindDiskRepair, repaired, "n3")
+		s.in.Plan.Injections = append(s.in.Plan.Injections[1:], s.in.Plan.Injections[0])
+		return s
+	}
+	checkExamples(t, Running, []example{
+		{"a call failed", exitsUnder(run.KindFailCall, refuses).failedCallAt(5.5), Holds, "1 exit excused"},
+		{"none did", exitsUnder(run.KindFailCall, refuses).failedCallAt(0), Violated, "failed no call of that process"},
+		{"the calls were not seen", exitsUnder(run.KindFailCall, refuses), Holds, "1 exit excused"},
+		{"bit rot fails no call", exitsUnder(run.KindBitRot, refuses).failedCallAt(0), Holds, "1 exit excused"},
+		{"a call failed before the repair", afterRepair().failedCallAt(9), Holds, "1 exit excused"},
+		{"only another process had met the fault", afterRepair().failedCallAt(0), Violated, "failed no call"},
+		{"an earlier fault has just failed a call", secondFault(4).failedCallAt(3), Holds, "1 exit excused"},
+		{"that was repaired long ago", secondFault(0.5).failedCallAt(0.2), Violated, "the log has a gap"},
+	})
+}
+
 // missesRestart is like exitsAfterRepair with a restart that finds no node down. Calls then fail at n3.
 func missesRestart(restart float64) *sketch {
 	s := exitsAfterRepair("exit status 1").observes("n1", 70, 100).observes("n2", 70, 100).

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -105,7 +106,7 @@ func leads(at time.Duration, machine string, term int) scripted {
 
 // exits has a machine's program end.
 func exits(at time.Duration, machine, reason string, orderly bool) scripted {
-	return scripted{at, func(s *fakeStage) { s.recorder.Exited(machine, at, reason, orderly) }}
+	return scripted{at, func(s *fakeStage) { s.recorder.Exited(history.ExitOf(machine, at, reason), orderly) }}
 }
 
 // small returns a scenario that is right as it stands.

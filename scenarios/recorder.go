@@ -233,17 +233,17 @@ func (r *Recorder) Asserted(a run.Assertion) {
 	r.note(r.output.assertion(a))
 }
 
-// Exited records that a machine's program ended. reason is a text such as "exit status 2", and orderly means status 0.
+// Exited records that a machine's program ended. Its reason is a text such as "exit status 2"; orderly means status 0.
 // A stage calls it for every exit that it did not force. The run continues if the program was terminated or its node
 // removed, unless it has crashed. It also does if a disk fault may explain the exit, which the checkers then judge,
 // and if an application is to be restarted.
-func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderly bool) {
-	reason = strings.ToValidUTF8(reason, "\uFFFD") // as run.json will have it
+func (r *Recorder) Exited(ended history.Exit, orderly bool) {
+	ended.Reason = strings.ToValidUTF8(ended.Reason, "\uFFFD") // as run.json will have it
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	reason = r.secrets.Hide(reason) // it may quote the last output
-	ended, continues := history.Exit{Exit: run.Exit{At: t, Machine: machine}, Reason: reason}, false
-	if r.watched.roleOf(machine) == "" {
+	ended.Reason = r.secrets.Hide(ended.Reason) // it may quote the last output
+	continues := false
+	if r.watched.roleOf(ended.Machine) == "" {
 		continues = r.roster.outlasts(ended)
 	} else {
 		var events []model.Record
@@ -253,7 +253,7 @@ func (r *Recorder) Exited(machine string, t time.Duration, reason string, orderl
 		}
 	}
 	if !continues {
-		r.exits = append(r.exits, exit{t: t, machine: machine, reason: reason, orderly: orderly})
+		r.exits = append(r.exits, exit{t: ended.At, machine: ended.Machine, reason: ended.Reason, orderly: orderly})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
@@ -32,7 +33,7 @@ func TestHidingSparesTheWordsOfExits(t *testing.T) {
 		"exit status 1: the log is torn at %s",
 		"signal: terminated %s",
 	} {
-		r.Exited("clients", 0, strings.Replace(reason, "%s", "s3cr3tvalue", 1), false)
+		r.Exited(history.ExitOf("clients", 0, strings.Replace(reason, "%s", "s3cr3tvalue", 1)), false)
 		assert.Equal(t, strings.Replace(reason, "%s", "…", 1), r.exits[len(r.exits)-1].reason)
 	}
 }

@@ -101,3 +101,25 @@ func TestFaultsAtCalls(t *testing.T) {
 		})
 	}
 }
+
+func TestAnExitSaysWhenAFaultFailedACallOfItsProcess(t *testing.T) {
+	for name, inject := range map[string]func(*sim.Machine){
+		"one call": func(m *sim.Machine) {
+			m.Calls().Order(1, machine.CallFault{Site: machine.CallSite{Call: "rename"}, Action: machine.FailCall})
+		},
+		"the disk": func(m *sim.Machine) { m.Disk().FailOnce(0, disk.EIO) },
+	} {
+		l, m := newSaver(t)
+		failedCallAt := func() time.Duration {
+			l.run(time.Second / 2)
+			require.NoError(t, m.Terminate())
+			l.run(time.Second)
+			require.Equal(t, sim.Exited, m.Status())
+			return m.Exit().FailedCallAt
+		}
+		inject(m)
+		require.Positive(t, failedCallAt(), name)
+		require.NoError(t, m.Restart())
+		require.Zero(t, failedCallAt(), "%s: the next process has met no error", name)
+	}
+}

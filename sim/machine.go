@@ -42,6 +42,8 @@ type Exit struct {
 	// Reason explains an abnormal end. It is the first line of a panic or fatal error, an exceeded Program.WorkLimit,
 	// or an access outside the program's memory.
 	Reason string
+	// FailedCallAt is when a fault of the disk or a FailCall last failed a call of the program; 0 if none did.
+	FailedCallAt time.Duration
 }
 
 // Machine is a simulated computer, which runs one program.
@@ -70,6 +72,8 @@ type Machine struct {
 	process *machine.Process // nil if none runs
 	exit    Exit
 	words   []string // the last lines that it printed
+
+	failedCallAt time.Duration // see Exit.FailedCallAt
 
 	complaint string // the first line of a panic or fatal error
 
@@ -171,12 +175,19 @@ func (m *Machine) start(process *machine.Process, program Program, args []string
 	process.SetSlowdown(m.slowdown)
 	m.process, m.program, m.args = process, program, slices.Clone(args)
 	m.boot++
+	m.failedCallAt = 0
 	m.status, m.exit, m.words, m.complaint = Running, Exit{}, nil, ""
 	m.begun, m.until, m.told, m.busy, m.wakeCount = false, 0, false, 0, 0
 	m.world.record(trace.Record{
 		Kind: trace.Boot, Machine: m.name, Number: int64(m.boot), Text: strings.Join(args, " "),
 	})
 	m.world.queue.Push(int64(wait), queue.Event{Kind: kindStart, Host: int32(m.host), Arg: uint64(m.boot)})
+}
+
+// failedCalls returns a count that rises whenever a fault fails a call to the disk, or a FailCall occurs.
+func (m *Machine) failedCalls() uint64 {
+	counters := m.disk.Counters()
+	return counters.Failed + counters.Full + m.calls.Failures()
 }
 
 func (m *Machine) kernel() machine.Kernel {
@@ -317,8 +328,12 @@ func (m *Machine) run() {
 	m.world.record(trace.Record{Kind: trace.Wake, Machine: m.name, Number: m.wakeCount})
 	m.beforeRun()
 	m.running = true
+	failedBefore := m.failedCalls()
 	state := m.process.Run()
 	m.running = false
+	if m.failedCalls() > failedBefore {
+		m.failedCallAt = max(m.world.Now(), 1) // 0 means never
+	}
 	if state.Canceled || state.Failed != nil {
 		m.world.lost = cmp.Or(state.Failed, m.world.canceled())
 		m.end(Killed)
@@ -329,7 +344,7 @@ func (m *Machine) run() {
 		return
 	}
 	if state.Exited {
-		m.exit = Exit{At: m.world.Now(), Code: state.Code, Reason: state.Reason}
+		m.exit = Exit{At: m.world.Now(), Code: state.Code, Reason: state.Reason, FailedCallAt: m.failedCallAt}
 		if state.Code == panicCode {
 			m.exit.Reason = m.complaint
 		}

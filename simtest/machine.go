@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
@@ -107,10 +106,7 @@ func (m *Machine) hasFailed() bool { return m.hasExited() && m.machine.Exit().Co
 
 // isExcused reports whether a tolerance covers the program's exit, and then records the exit so that it is counted.
 func (m *Machine) isExcused() bool {
-	exit := history.Exit{
-		Exit: run.Exit{At: m.machine.Exit().At, Machine: m.Name()}, Reason: simulated.ExitReason(m.machine),
-	}
-	return m.world.record.AddExit(context.Background(), exit, m.world.injector.Injections())
+	return m.world.record.AddExit(context.Background(), simulated.ExitOf(m.machine), m.world.injector.Injections())
 }
 
 // ReadFile returns a file's content, synced or not.

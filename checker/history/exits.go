@@ -3,6 +3,7 @@ package history
 import (
 	"regexp"
 	"slices"
+	"time"
 
 	"muster/model/run"
 )
@@ -25,6 +26,15 @@ func (d DataLoss) All() []Exit { return slices.Concat(d.Exits, d.AfterRepair, d.
 type Exit struct {
 	run.Exit
 	Reason string `json:"reason"`
+	// WatchedCalls is set if muster saw the results of the program's calls, as a simulation does. FailedCallAt is then
+	// when a fault last failed one of them, or 0. Earlier releases recorded neither.
+	WatchedCalls bool          `json:"watched_calls,omitempty"`
+	FailedCallAt time.Duration `json:"failed_call_at_ns,omitempty"`
+}
+
+// ExitOf returns an exit of a program whose calls muster did not see.
+func ExitOf(machine string, at time.Duration, reason string) Exit {
+	return Exit{Exit: run.Exit{At: at, Machine: machine}, Reason: reason}
 }
 
 // ExitWords is a pattern for all that the methods of Exit read in a reason.

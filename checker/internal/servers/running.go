@@ -30,6 +30,10 @@ func Running(_ context.Context, in history.Input) verdict.Verdict {
 	for _, exit := range in.DataLoss.All() {
 		evidence := verdict.Evidence{T: exit.At, Node: exit.Machine,
 			Text: fmt.Sprintf("%s exited after a fault of its disk: %s", exit.Machine, exit.Reason)}
+		if exit.WatchedCalls && exit.FailedCallAt == 0 {
+			evidence.Text = fmt.Sprintf("%s exited after a fault of its disk, which had failed no call of that "+
+				"process: %s", exit.Machine, exit.Reason)
+		}
 		if !excused.Excuse(exit, tolerance.Case{Client: exit.Machine, Op: int64(exit.At)}, evidence) {
 			wrong = append(wrong, exit)
 			result.Evidence = append(result.Evidence, evidence)

@@ -11,17 +11,33 @@ import (
 	"muster/model/words"
 )
 
-// exitOnDiskFault lets a node exit while its disk is faulty. If its data are intact, a runtime error shows a bug in its
-// handling of the disk's error.
+// exitOnDiskFault lets a node exit that has met an error of its faulty disk, or whose data have bit rot. If its data
+// are intact, a runtime error shows a bug in its handling of the disk's error.
 func exitOnDiskFault(in history.Input) []rule[history.Exit] {
 	if len(in.DataLoss.All()) == 0 {
 		return nil
 	}
-	when := "the server's disk had bit rot, or was failing or full and the exit was no runtime error"
+	when := "the server's disk had bit rot, or had failed a call of that process and the exit was no runtime error"
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		mishandled := exit.RuntimeError() && !hadFault(in.Plan, exit.Machine, exit.At, run.FlipsBits)
-		return diskFails(in.Plan, exit.Machine, exit.At) && !mishandled
+		handlesError := diskFails(in.Plan, exit.Machine, exit.At) && followsFailedCall(in, exit) && !exit.RuntimeError()
+		return handlesError || hadFault(in.Plan, exit.Machine, exit.At, run.FlipsBits)
 	}}}
+}
+
+// followsFailedCall reports whether a fault had failed a call of the process that exited, and had not been repaired for
+// longer than Bounds.Sync. It assumes so if muster did not see the calls.
+//
+//	disk errors    |==========================|
+//	process 1    ------x--| a write fails, and it exits: excused
+//	process 2                 ---| no call fails, but it refuses its files: violated
+func followsFailedCall(in history.Input, exit history.Exit) bool {
+	if !exit.WatchedCalls {
+		return true
+	}
+	return exit.FailedCallAt > 0 && !slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
+		repairs := s.Skipped == "" && s.Kind.Has(run.RepairsDisk) && slices.Contains(s.Machines, exit.Machine)
+		return repairs && exit.FailedCallAt < s.At && s.At+in.Bounds.Sync < exit.At
+	})
 }
 
 // exitAfterDataLoss lets a node exit whose disk was wiped or restored, or that the recorder saw lose data.
@@ -41,10 +57,10 @@ func exitAfterRepair(in history.Input) []rule[history.Exit] {
 	if len(in.DataLoss.AfterRepair) == 0 {
 		return nil
 	}
-	when := fmt.Sprintf("it came within %s after the repair of the server's disk, and was no crash",
+	when := fmt.Sprintf("it came within %s after the repair of a disk that had failed its call, and was no crash",
 		words.Bound(in.Bounds.Sync))
 	return []rule[history.Exit]{{when, func(exit history.Exit) bool {
-		return slices.Contains(in.DataLoss.AfterRepair, exit) && !exit.Crashed()
+		return slices.Contains(in.DataLoss.AfterRepair, exit) && followsFailedCall(in, exit) && !exit.Crashed()
 	}}}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/checker/history"
 	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
@@ -332,7 +333,7 @@ func (s *Stage) newProcess(name string, arguments []string, environment ...strin
 			})
 		},
 		exited: func(t time.Duration, reason string, orderly bool) {
-			s.news.post(func() { s.recorder.Exited(name, trueTime(t), reason, orderly) })
+			s.news.post(func() { s.recorder.Exited(history.ExitOf(name, trueTime(t), reason), orderly) })
 		},
 	}
 }

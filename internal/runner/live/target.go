@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"muster/checker/history"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/internal/runner/target"
@@ -158,7 +159,7 @@ func (t *Target) newProcess(arguments []string) *process {
 			t.news.post(func() { t.recorder.Printed(targetClients, line) })
 		},
 		exited: func(at time.Duration, reason string, orderly bool) {
-			t.news.post(func() { t.recorder.Exited(targetClients, at, reason, orderly) })
+			t.news.post(func() { t.recorder.Exited(history.ExitOf(targetClients, at, reason), orderly) })
 		},
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
@@ -51,7 +52,7 @@ func (s *Stage) Advance(ctx context.Context, until time.Duration) error {
 	}
 	s.now = until
 	if s.Exit != "" {
-		s.recorder.Exited("n1", until, s.Exit, false)
+		s.recorder.Exited(history.ExitOf("n1", until, s.Exit), false)
 	}
 	if s.Advanced != nil {
 		s.Advanced(ctx, s.seed, until)

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/history"
 	"muster/internal/runner/assertions"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
@@ -369,8 +370,16 @@ func (s *Stage) reportExits() {
 		}
 		s.reported[m.Name()] = m.BootNumber()
 		exit := m.Exit()
-		s.recorder.Exited(m.Name(), exit.At, ExitReason(m), exit.Code == 0 && exit.Reason == "")
+		s.recorder.Exited(ExitOf(m), exit.Code == 0 && exit.Reason == "")
 	}
+}
+
+// ExitOf returns the exit of a machine's program, as the checkers judge it.
+func ExitOf(m *sim.Machine) history.Exit {
+	exit := history.ExitOf(m.Name(), m.Exit().At, ExitReason(m))
+	exit.WatchedCalls = true
+	exit.FailedCallAt = m.Exit().FailedCallAt
+	return exit
 }
 
 // ExitReason describes how a machine's program exited.
