@@ -120,3 +120,47 @@ func TestListsUnderAPartialPartition(t *testing.T) {
 		{"a system promises less", listedUntil(150), Holds, ""},
 	})
 }
+
+// detouring gives the system the traits of muster's node, with its detours.
+func (s *sketch) detouring() *sketch {
+	s.promising().in.Run.Traits.TakesDetours = true
+	return s
+}
+
+// The link between n1 and n2 is cut, and n1 has the client's connection.
+func TestNodesThatAreTwoLinksApart(t *testing.T) {
+	served := func(until float64) *sketch {
+		return oneLinkCut(ephemeralSketch(200)).speaking(model.GRPC, "nacos2").tolerating(StaleConnection).
+			registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, until).observes("n1", 7, until, subject)
+	}
+	lacks := func(from, to float64) *sketch { return served(190).observes("n2", from, to) }
+	checkExamples(t, NoLoss, []example{
+		{"the other end lists it", served(190).observes("n2", 7, 190, subject).detouring(), Holds, ""},
+		{"it drops it", lacks(100, 101).detouring(), Violated, "n2"},
+		{"before it has found the detour", lacks(25, 40).detouring(), Holds, ""},
+		{"the system takes no detours", lacks(100, 101).promising(), Holds, ""},
+		{"the second link is cut", lacks(100, 101).onLinks(run.KindPartition, 60, 200, "n3", "n2").detouring(),
+			Holds, ""},
+		{"the first link flaps", lacks(100, 101).onLinks(run.KindPartition, 60, 200, "n3", "n1").
+			with(func(s *run.Injection) { s.Period = 6 * time.Second }).detouring(), Holds, ""},
+	})
+	lingers := func() *sketch {
+		return served(100).deregisters("c1", subject, 101, 101.1).observes("n1", 102, 199).
+			observes("n2", 110, 112, subject)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"a deregistration does not arrive", lingers().detouring(), Violated, "n2"},
+		{"without detours", lingers().promising(), Holds, ""},
+	})
+	// Either state may be listed after a write without an answer, but all nodes must list the same.
+	differs := func(until float64) *sketch {
+		changed := instance(1, "2")
+		return served(190).mayRegister("c1", changed, 100).observes("n3", 7, 190, subject).
+			observes("n2", 7, 120, subject).observes("n2", 120, until, changed).observes("n2", until, 190, subject)
+	}
+	checkExamples(t, Converged, []example{
+		{"the ends differ", differs(130).detouring(), Violated, "nodes disagree"},
+		{"briefly", differs(123).detouring(), Holds, ""},
+		{"without detours", differs(130).promising(), Holds, ""},
+	})
+}

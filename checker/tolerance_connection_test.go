@@ -46,3 +46,35 @@ func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
 		{"it was alive at the cut", movedAfter(95), Undecided, "excused: stale-connection"},
 	})
 }
+
+// The client registers at n1, which fails at 10 s, and again at n2. Then n3 lists the instance twice.
+func TestAnOldConnectionStaysHidden(t *testing.T) {
+	twice := func(kind run.Kind, until, moved, listed float64) *sketch {
+		s := ephemeralSketch(250).speaking(model.GRPC, "nacos2").registers("e1", subject, 1, 1.1).
+			allObserve(7, 9, subject).fault(kind, 10, until)
+		for call, at := model.Register, moved; at < 250; call, at = model.Heartbeat, at+5 {
+			s.does("e1", call, "n2", at, at+0.01, model.OK, func(r, _ *model.Record) { r.Instance = new(with(subject)) })
+		}
+		s.in.Run.Traits = &run.Traits{HidesOldConnections: true}
+		return s.observes("n3", listed, listed+1, subject, subject).tolerating(StaleConnection)
+	}
+	killed := func(listed float64) *sketch { return twice(run.KindKill, 0, 10.2, listed) }
+	keeping, distant := killed(16), killed(30)
+	keeping.in.Run.Traits = &run.Traits{}
+	distant.in.Run.ZoneDelay = at(0.2)
+	const excused = "excused: stale-connection"
+	checkExamples(t, AsWritten, []example{
+		{"after the move has spread", killed(16), Violated, "twice"},
+		{"before", killed(13), Holds, excused},
+		{"the old node is paused", twice(run.KindPause, 60, 14, 30), Violated, "twice"},
+		{"it has resumed", twice(run.KindPause, 60, 14, 61), Holds, excused},
+		{"it is only cut off", twice(run.KindIsolate, 60, 14, 30), Holds, excused},
+		{"the client had moved before", twice(run.KindKill, 0, 9.9, 16), Holds, excused},
+		{"its last message may have come after the move", distant, Holds, excused},
+		{"a cut may have delayed that message", killed(70).onLinks(run.KindPartition, 5, 8, "n1", "n3"),
+			Holds, excused},
+		{"the node has loaded its copies again", killed(70).fault(run.KindKill, 30, 31).on("n3"), Holds, excused},
+		{"the copy is about to expire", killed(191), Holds, excused},
+		{"the system keeps old copies", keeping, Holds, excused},
+	})
+}

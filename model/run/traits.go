@@ -20,6 +20,11 @@ type Traits struct {
 	// AnyNodeServes is set if, under any fault of the network, each running node serves ephemeral instances and shares
 	// them with the peers that it reaches, and a leader that reaches a majority keeps serving.
 	AnyNodeServes bool `json:"any_node_serves,omitempty"`
+	// TakesDetours is set if, with AnyNodeServes, a node also shares them with the nodes that its peers reach.
+	TakesDetours bool `json:"takes_detours,omitempty"`
+	// HidesOldConnections is set if a node that learns of an instance's new connection no longer lists its copy from an
+	// earlier one, unless the node of that connection confirms it again.
+	HidesOldConnections bool `json:"hides_old_connections,omitempty"`
 	// DiscountsPauses is set if a node that resumes does not count its own pause as the silence of clients.
 	DiscountsPauses bool `json:"discounts_pauses,omitempty"`
 	// OtherAnswers is set if the model of the API does not describe the system's answers.

@@ -15,8 +15,8 @@ type Pair struct {
 	NeedsCommit bool
 }
 
-// AgreementPeriods returns the periods in which two viewers must agree: two nodes in one stable group, or a subscriber
-// with any viewer while the cluster is calm.
+// AgreementPeriods returns the periods in which two viewers must agree: two nodes by reach.Groups.MustAgree, or a
+// subscriber with any viewer while the cluster is calm.
 func (m *Model) AgreementPeriods(p Pair) []facts.Span {
 	if all, cached := m.agreementPeriods[p]; cached {
 		return all
@@ -31,8 +31,10 @@ func (m *Model) AgreementPeriods(p Pair) []facts.Span {
 	}
 	for _, period := range m.Periods(func(e *reach.Epoch) bool {
 		if knownA && knownB {
-			canAgree := !p.NeedsCommit || e.Commits(a)
-			return e.StableNodes.Has(a) && e.PossiblePeers[a].Has(b) && canAgree
+			followsSameLeader := e.StableNodes.Has(a) || e.Commits(b)
+			bothCommit := e.Commits(a) && followsSameLeader
+			canAgree := !p.NeedsCommit || bothCommit
+			return m.MustAgree(e, a, b) && canAgree
 		}
 		runsA := !knownA || e.RunningNodes.Has(a)
 		runsB := !knownB || e.RunningNodes.Has(b)

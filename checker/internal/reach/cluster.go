@@ -59,8 +59,8 @@ type cluster struct {
 	datagramFaultCount, healsInProgress int
 	// allowsEarlyDiskFault is set if EarlyDiskFault applies, and hadEarlyDiskFault once it has made a change.
 	allowsEarlyDiskFault, hadEarlyDiskFault bool
-	// anyNodeServes is that trait.
-	anyNodeServes bool
+	// anyNodeServes and takesDetours are those traits.
+	anyNodeServes, takesDetours bool
 }
 
 type machineState struct {
@@ -96,7 +96,7 @@ func newCluster(in history.Input, of protocol) *cluster {
 		numbers: map[string]int{}, directedCuts: map[[2]int]int{},
 		bounds: in.Bounds, hasExternalFaults: in.Run.Options[run.OptionTarget] != "",
 		protocol: of, ports: portsOf(in.Traits()), allowsEarlyDiskFault: in.Tolerates(verdict.EarlyDiskFault),
-		anyNodeServes: in.Traits().AnyNodeServes,
+		anyNodeServes: in.Traits().AnyNodeServes, takesDetours: in.Traits().TakesDetours,
 	}
 	if len(in.Plan.Injections) > 0 {
 		c.noteAnswers(in.History)

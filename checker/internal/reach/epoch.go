@@ -54,6 +54,16 @@ func (e *Epoch) HasStableMajority() bool {
 // IsComplete reports whether the cluster is calm, and no paused member can hold a write that the others lack.
 func (e *Epoch) IsComplete() bool { return e.IsCalm && e.Members.Minus(e.GoneNodes) == e.RunningNodes }
 
+// HasSettledLinks reports whether all running nodes have reached each other for Bounds.Converge.
+func (e *Epoch) HasSettledLinks() bool {
+	for node := range e.RunningNodes.All() {
+		if e.SettledPeers[node] != e.RunningNodes {
+			return false
+		}
+	}
+	return true
+}
+
 // LinkedToAll returns the nodes that each of some nodes certainly reaches.
 func (e *Epoch) LinkedToAll(nodes NodeSet) NodeSet {
 	common := e.Members

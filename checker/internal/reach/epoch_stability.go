@@ -9,6 +9,8 @@ type Stability struct {
 	StableNodes NodeSet
 	// adaptedNodes are the stable nodes and, under AnyNodeServes, all that are quiet with their peers. See partial.go.
 	adaptedNodes NodeSet
+	// hasDetours is set if the system takes detours, and nothing slows it down so much that they may time out.
+	hasDetours bool
 	// allAcceptWrites is set if all running nodes must accept ephemeral writes, stable or not.
 	allAcceptWrites bool
 }

@@ -28,6 +28,7 @@ func (b *epochBuilder) findPartial(e *Epoch) {
 	if !b.anyNodeServes {
 		return
 	}
+	e.hasDetours = b.takesDetours && !b.mayDepose(e.From, b.bounds)
 	isBroken := false
 	for node := range e.RunningNodes.All() {
 		isBroken = isBroken || !e.CertainPeers[node].Contains(e.RunningNodes)
@@ -56,7 +57,44 @@ func (g *Groups) InformedNodes(e *Epoch, asked NodeSet) NodeSet {
 	if !g.anyNodeServes || asked.Empty() || !e.adaptedNodes.Contains(asked) {
 		return NodeSet{}
 	}
-	return e.LinkedToAll(asked).Intersection(e.adaptedNodes)
+	informed := e.adaptedNodes
+	for node := range asked.All() {
+		informed = informed.Intersection(e.audienceOf(node))
+	}
+	return informed
+}
+
+// audienceOf returns the nodes to which a node can send its ephemeral writes: its peers and, with detours, theirs.
+//
+//	working links        n1 --- n2 --- n3 --- n4
+//	register at n1       [--]
+//	must list it         yes    yes    yes    no
+func (e *Epoch) audienceOf(node int) NodeSet {
+	audience := e.CertainPeers[node]
+	if e.hasDetours {
+		for peer := range e.CertainPeers[node].All() {
+			audience = audience.Union(e.CertainPeers[peer])
+		}
+	}
+	return audience
+}
+
+// MustAgree reports whether two nodes must list the same ephemeral instances. They are in a stable group, or among
+// nodes that all inform each other and reach no other node.
+//
+//	n1 --- n3 --- n2          all must agree
+//	n1 --- n2 --- n3 --- n4   none must, because n1 and n4 may hold different copies of an instance
+func (g *Groups) MustAgree(e *Epoch, a, b int) bool {
+	if e.StableNodes.Has(a) {
+		return e.PossiblePeers[a].Has(b)
+	}
+	circle := g.InformedNodes(e, SetOf(a))
+	for node := range circle.All() {
+		if g.InformedNodes(e, SetOf(node)) != circle || !circle.Contains(e.PossiblePeers[node]) {
+			return false
+		}
+	}
+	return circle.Has(b)
 }
 
 // informedOf returns the nodes that are among InformedNodes until a write is due, or whose own write it is.

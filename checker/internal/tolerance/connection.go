@@ -9,6 +9,7 @@ import (
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/reach"
 	"muster/model"
+	"muster/model/run"
 )
 
 // This file holds the rules of StaleConnection.
@@ -18,24 +19,24 @@ import (
 //	register at n1    [--]
 //	n1 is cut off           |==================|
 //	deregister at n2            [--]   n2 may still list the copy from n1
-func staleConnections(history.Input) []Widening {
+func staleConnections(in history.Input) []Widening {
 	when := "it shows a connection to a node that a fault has cut off, and a silent one for at most 3 minutes"
-	return []Widening{{when, addStranded}}
+	return []Widening{{when, func(c *allowed.Check, s *allowed.States) { addStranded(in.Plan, c, s) }}}
 }
 
 // unhealthyConnections is like staleConnections for a live instance. An old connection excuses no absence.
-func unhealthyConnections(history.Input) []Widening {
+func unhealthyConnections(in history.Input) []Widening {
 	when := "it shows what was registered as unhealthy over a connection to a node that a fault has cut off"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		if c.Entry != nil {
-			addStranded(c, s)
+			addStranded(in.Plan, c, s)
 		}
 	}}}
 }
 
 // addStranded adds the states of old connections. Only the node of a connection can end its instances, or notice their
 // silence.
-func addStranded(c *allowed.Check, s *allowed.States) {
+func addStranded(plan run.Plan, c *allowed.Check, s *allowed.States) {
 	last := history.LastSign(c.Instance.Actions, c.List.Answered)
 	overHTTP := mayMix(c.Groups) && !c.Instance.HasConnection
 	if !c.Instance.IsEphemeral || last == nil || overHTTP {
@@ -51,7 +52,8 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 		// A closed connection is recorded as a deregistration without an answer. Peers learn of it only with a sync.
 		closing := a.Call == model.Deregister && !a.Acknowledged() &&
 			c.List.Asked <= c.Groups.Latest(a.Returned, c.Groups.Bounds.Sync)
-		return closing || stranded.Contains(c.Groups.Recipients(a))
+		mayBeKept := stranded.Contains(c.Groups.Recipients(a)) && !isHidden(plan, c, a)
+		return closing || mayBeKept
 	})
 	viewer, known := c.Groups.Numbers[c.List.Node]
 	if known && !c.Groups.HasRestarted(viewer, facts.Span{To: c.List.Answered}) {
@@ -71,6 +73,73 @@ func addStranded(c *allowed.Check, s *allowed.States) {
 		s.TimerStarts.To = max(s.TimerStarts.To,
 			c.States.TimerStarts.To+c.Groups.Bounds.Orphaned-c.Instance.Promises.RemovedAfter)
 	}
+}
+
+// isHidden reports whether a list must not show the copy of an old connection beside a later one, under the trait
+// HidesOldConnections. Only the node of a connection can confirm that copy again. So it stays hidden if that node had
+// fallen silent before the client moved, and the list's node has learned of the two events in their order:
+//
+//	register at n1   [--]
+//	n1 is killed            |=====================================
+//	register at n2             [--]<- Sync ->|
+//	n3 may list      a      a       a, or a a  a, and never a a
+func isHidden(plan run.Plan, c *allowed.Check, old facts.Action) bool {
+	g := c.Groups
+	if !c.Model.Traits.HidesOldConnections || c.List.Origins.Empty() {
+		return false
+	}
+	later := c.SentBy()[facts.Sent(c.SentBy(), old.Invoked):]
+	moves := func(a facts.Action) bool { return a.Call == model.Register && a.Node != old.Node }
+	first := slices.IndexFunc(later, moves)
+	if first < 0 {
+		return false
+	}
+	silence, isSilent := silenceOf(plan, old, later[first].Invoked)
+	lastArrival := silence.From + g.ExtraTime(facts.Span{From: silence.From, To: silence.From}, 1)
+	forgottenAt := g.Soonest(silence.From, g.Bounds.Orphaned) // the copy expires then, but a check may come later
+	if !isSilent || later[first].Invoked <= lastArrival || c.List.Answered >= min(silence.To, forgottenAt) {
+		return false
+	}
+	for node := range c.List.Origins.All() {
+		if g.HasRestarted(node, facts.Span{From: silence.From - 1, To: c.List.Answered}) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(later[first:], func(move facts.Action) bool {
+		due := g.Due(move)
+		isWithdrawn := slices.ContainsFunc(later, func(a facts.Action) bool {
+			return a.Call == model.Deregister && move.Invoked <= a.Invoked && a.Invoked <= due
+		})
+		involved := c.List.Origins.Union(g.Recipients(move))
+		return moves(move) && !isWithdrawn && g.MustShow(c.List.View, move, true) &&
+			g.Always(facts.Span{From: silence.From - 1, To: due}, func(e *reach.Epoch) bool {
+				return e.RunningNodes.Contains(involved) && e.HasSettledLinks()
+			})
+	})
+}
+
+// silenceOf returns the period around a later moment in which the node of a registration certainly sent nothing about
+// it, because it was paused or its process had ended without a warning. A cut may let messages pass in one direction.
+func silenceOf(plan run.Plan, registration facts.Action, moment time.Duration) (silence facts.Span, found bool) {
+	for i, s := range plan.Injections {
+		hitsNode := func(s run.Injection) bool { return s.Skipped == "" && slices.Contains(s.Machines, registration.Node) }
+		if !hitsNode(s) || !s.Kind.Has(run.Kills|run.CutsPower|run.Pauses) || s.At <= registration.Invoked {
+			continue
+		}
+		silence = facts.Span{From: max(s.At, s.Completed), To: facts.Never}
+		if s.Kind.Has(run.Pauses) {
+			silence.To = facts.InForce(s).To
+			for _, step := range plan.Injections[i+1:] { // it may resume before the other nodes of that pause
+				if hitsNode(step) && step.Ends() {
+					silence.To = min(silence.To, step.At)
+				}
+			}
+		}
+		if silence.From <= moment && moment < silence.To {
+			return silence, true
+		}
+	}
+	return facts.Span{}, false
 }
 
 // lastRequestAt returns when the last request for an instance ended that may have reached a node before a list.
@@ -93,7 +162,9 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 	for _, a := range actions {
 		node, known := g.Numbers[a.Node]
 		since, found := registered[node]
-		linked := func(e *reach.Epoch) bool { return e.CertainPeers[node].Contains(origins) }
+		linked := func(e *reach.Epoch) bool {
+			return e.CertainPeers[node].Union(g.InformedNodes(e, reach.SetOf(node))).Contains(origins)
+		}
 		switch {
 		case known && a.Call == model.Register && !found:
 			registered[node] = a.Invoked
@@ -107,7 +178,8 @@ func strandedAt(g *reach.Groups, v facts.View, actions []facts.Action) (cutOff, 
 		restarted := g.HasRestarted(node, facts.Span{From: since, To: v.Answered})
 		cutOff.Set(node, !g.Always(v.During(), func(e *reach.Epoch) bool {
 			accountedFor := !restarted || e.PossiblePeers[node] == e.Members
-			return e.SettledPeers[node].Contains(origins.Union(reach.SetOf(node))) &&
+			inTouch := e.SettledPeers[node].Union(g.InformedNodes(e, reach.SetOf(node)))
+			return inTouch.Contains(origins.Union(reach.SetOf(node))) &&
 				e.SettledPeers[node] == e.PossiblePeers[node] &&
 				accountedFor
 		}))

@@ -42,7 +42,8 @@ func OwnNode() Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(false)
 	d.Traits = &run.Traits{
 		KeepsOverrides: true, WritesToLeader: true, RaftPort: run.RaftPort, MembersPort: run.MembersPort,
-		AnyNodeServes: true, DiscountsPauses: true, Shows: new(nacosShows),
+		AnyNodeServes: true, TakesDetours: true, HidesOldConnections: true, DiscountsPauses: true,
+		Shows:    new(nacosShows),
 		Promised: map[string]time.Duration{facts.BoundElect: OwnElection},
 	}
 	d.Can.Simulate = true
@@ -77,6 +78,8 @@ func Node(program Program) Description {
 // dropOwnPromises clears the traits that another implementation of muster's node need not have.
 func dropOwnPromises(t *run.Traits) {
 	t.AnyNodeServes = false
+	t.TakesDetours = false
+	t.HidesOldConnections = false
 	t.DiscountsPauses = false
 	t.Promised = nil
 }

@@ -39,6 +39,8 @@ func TestWhichNodesPromiseToServeUnderAnyPartition(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, traits := c.system.Recorded(c.asNacos)
 			require.Equal(t, c.promises, traits.AnyNodeServes)
+			require.Equal(t, c.promises, traits.TakesDetours)
+			require.Equal(t, c.promises, traits.HidesOldConnections)
 			require.Equal(t, c.promises, traits.DiscountsPauses)
 		})
 	}
