@@ -18,8 +18,8 @@ import (
 	"muster/model/words"
 )
 
-// Converged judges whether the nodes of each stable group list the same ephemeral instances. Views may still differ
-// for Bounds.Sync after an operation on an instance, or after a change such as an expiry:
+// Converged judges whether the nodes that must agree list the same ephemeral instances; see reach.Groups.MustAgree.
+// Views may still differ for Bounds.Sync after an operation on an instance, or after a change such as an expiry:
 //
 //	n1 lists   a a b b b b b b b b
 //	n2 lists   a a a a a a a a b b
