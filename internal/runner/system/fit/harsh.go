@@ -20,8 +20,10 @@ import (
 const (
 	// farLink is the delay of the slowest link between two nodes.
 	farLink = 50 * time.Millisecond
-	// rivalShare is the part of a load's operations that rivals take over, so that the run costs about as much.
-	rivalShare = 0.25
+	// rivalShare is the part of a load's operations that rivals take over. The other clients then make at most
+	// maxOtherRate in a second, because small sizes make each write cost more, and reach more.
+	rivalShare   = 0.25
+	maxOtherRate = 20
 	// callsPerTurn is how many calls a rival makes in a turn, on average: it writes, and half the time it reads first.
 	callsPerTurn = 1.5
 )
@@ -57,7 +59,7 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 // withRivals returns a load in which some rivals make their share of the operations.
 func withRivals(load model.Load, count int) model.Load {
 	rate := rivalShare * load.OperationsPerSecond
-	load.OperationsPerSecond -= rate
+	load.OperationsPerSecond = min(load.OperationsPerSecond-rate, maxOtherRate)
 	load.Variety.Rivals = count
 	pace := time.Duration(float64(count) * callsPerTurn / rate * float64(time.Second))
 	load.Variety.RivalPace = max(pace.Round(10*time.Millisecond), 10*time.Millisecond)
