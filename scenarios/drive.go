@@ -122,6 +122,9 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	if command == "simulate" && scenario.Load.FailoverProbe != 0 { // the flag leaves a file's own probe alone
 		words = append(words, "--failover-probe")
 	}
+	if command == "simulate" && scenario.ProductionFlag {
+		words = append(words, "--production")
+	}
 	if scenario.Cluster.AsNacos {
 		words = append(words, scenario.Cluster.release().Flag())
 	}

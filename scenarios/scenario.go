@@ -87,6 +87,8 @@ type Scenario struct {
 	Known run.Known `json:"-"`
 	// SettingsFlag is the argument of --settings, if any, for the commands of its runs.
 	SettingsFlag string `json:"-"`
+	// ProductionFlag is set if those commands need --production.
+	ProductionFlag bool `json:"-"`
 
 	open open
 	// writtenBounds becomes run.Run.WrittenBounds.

@@ -27,6 +27,7 @@ func Configure(
 	c := &scenario.Cluster
 	path := cmp.Or(d.Server.Settings.File, c.SettingsFile)
 	c.SettingsFile, scenario.SettingsFlag = "", d.Server.Settings.File
+	scenario.ProductionFlag = d.Server.Settings.Production
 	hasObjectives := scenario.Objectives != (measure.Objectives{})
 	measuresDefaults := hasObjectives && d.Can.RestoreDefaults
 	if path != "" || measuresDefaults {

@@ -66,7 +66,7 @@ func (s Spec) Slug() string {
 		word(s.AsNacos || s.imitated != "", "as-nacos"), string(s.imitated),
 		s.defectsWord(), packageWord("node", s.Node), packageWord("next", s.Next), runs.Word(s.Release),
 		word(len(s.Tags) > 0, "tags"), runs.Word(s.TagList()), word(s.Loopback, "loopback"), string(s.Preempting),
-		s.applicationsWord(), packageWord("settings", programs.Absolute(s.Settings)),
+		s.applicationsWord(), packageWord("settings", programs.Absolute(s.Settings)), word(s.Production, "production"),
 	}
 	if len(s.Target) > 0 {
 		words = append(words, "target", runs.Word(s.Target[0][strings.LastIndex(s.Target[0], "/")+1:]))

@@ -201,6 +201,7 @@ func (s Spec) describe() (Resolved, error) {
 	d.Server.ImitatesNacos = s.AsNacos
 	d.Server.NacosRelease = s.NacosRelease
 	d.Server.Settings.File = s.Settings
+	d.Server.Settings.Production = s.Production
 	d.Server.Settings.Read = func(path string) (system.SettingsFile, error) {
 		if path == s.Settings {
 			return *s.settings, nil

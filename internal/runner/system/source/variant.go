@@ -24,6 +24,8 @@ type Variant struct {
 	NacosRelease nacosrelease.Release
 	// Settings is the path of the file that the server reads. It replaces that of the scenario.
 	Settings string
+	// Production runs built-in scenarios without harsh settings.
+	Production bool
 	// Applications are a team's own providers and consumers. Their fields replace those of the scenario.
 	Applications model.Applications
 }
@@ -57,6 +59,9 @@ func (v Variant) Flags() (flags []string) {
 	}
 	if v.Settings != "" {
 		flags = append(flags, "--settings", v.Settings)
+	}
+	if v.Production {
+		flags = append(flags, "--production")
 	}
 	for _, defect := range v.Defects {
 		flags = append(flags, "--defect", defect)
