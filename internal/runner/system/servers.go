@@ -32,7 +32,7 @@ const OwnElection = 5 * time.Second
 func OwnNode() Description {
 	settings := Settings{Ranges: nacos.NodeRanges(), Assess: nacos.AssessNode, AssessDrawn: nacos.AssessNode}
 	settings.Smallest = registries.SmallestSizes(settings.Ranges)
-	settings.Smallest["snapshot-every"] = "8" // it has no range, because a search ties it to a case's faults
+	settings.Smallest["snapshot-every"] = "16" // it has no range, because a search ties it to a case's faults
 	d := usual(Server{Kind: KindOwnNode, Name: "muster's node", Settings: settings})
 	d.Design = registries.Promises{Leads: true, Persistent: true, Linearizable: true, Agrees: true}
 	d.Timers = Timers{Renewal: UsualRenewal}

@@ -23,7 +23,7 @@ func TestBuiltInScenariosGetHarshSettingsAndKeepTheirBounds(t *testing.T) {
 	s, omitted := adapted(t, system.OwnNode(), "leader-isolated")
 	require.Equal(t, scenarios.StrictDisk, s.Cluster.Disk)
 	require.Equal(t, "1000", s.Cluster.Settings["segment-bytes"])
-	require.Equal(t, "8", s.Cluster.Settings["snapshot-every"])
+	require.Equal(t, "16", s.Cluster.Settings["snapshot-every"])
 	require.Positive(t, s.Load.Variety.Rivals)
 	require.Equal(t, 50*time.Millisecond, s.Cluster.UnevenLinks)
 	require.Contains(t, omitted, run.Omission{
