@@ -37,6 +37,18 @@ type Trial struct {
 	Site Site
 	// Scenario has a Claim that tells it apart from the other trials.
 	Scenario Scenario
+	// Timed, if not nil, returns the scenario of a member for the timing of another system. Fitting calls it.
+	Timed func(Timing) Scenario
+	// UsualSizes leaves the smallest sizes out of a member's harsh settings.
+	UsualSizes bool
+}
+
+// Timing holds the times of a system that size the faults of a member.
+type Timing struct {
+	// Converge is how long its lists may take to agree after a fault, or 0 if that is as the catalog assumes.
+	Converge time.Duration
+	// Longest is the longest of its timers and leases.
+	Longest time.Duration
 }
 
 // Site is a stack from which a node has made system calls.
@@ -68,7 +80,7 @@ type Frame struct {
 
 // Families returns the families of the catalog, in the order in which they are listed and run.
 func Families() []Family {
-	return []Family{everyPlace()}
+	return []Family{everyPlace(), everyPair()}
 }
 
 // Entry returns the scenario that stands for the family wherever scenarios are chosen. It has no faults.

@@ -3,6 +3,7 @@ package fit
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"muster/internal/runner/system"
 	"muster/model/run"
@@ -19,7 +20,11 @@ type Member struct {
 // Members returns the members of a family that a system can run, fitted to it.
 func Members(d system.Description, f scenarios.Family) (members []Member, _ error) {
 	for _, trial := range f.Members() {
-		if Skips(d, trial.Scenario) != "" {
+		if trial.Timed != nil {
+			trial.Scenario = trial.Timed(timingOf(d, trial.Scenario))
+		}
+		var extras []run.Omission
+		if trial.Scenario, extras = withoutExtras(d, trial.Scenario); Skips(d, trial.Scenario) != "" {
 			continue
 		}
 		trial.Scenario.Name = f.Name
@@ -28,8 +33,14 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
 		}
+		if trial.UsualSizes {
+			harsh := describeHarshSettings(fitted)
+			fitted = withUsualSizes(d, fitted)
+			omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool { return slices.Contains(harsh, o) })
+			omitted = append(omitted, describeHarshSettings(fitted)...)
+		}
 		trial.Scenario = fitted
-		members = append(members, Member{trial, omitted})
+		members = append(members, Member{trial, append(extras, omitted...)})
 	}
 	return members, nil
 }
@@ -43,7 +54,8 @@ func skipsFamily(d system.Description, f scenarios.Family) (why string) {
 		return "a family tests the registry, and not applications"
 	}
 	for _, member := range f.Members() {
-		skipped := Skips(d, member.Scenario)
+		plain, _ := withoutExtras(d, member.Scenario)
+		skipped := Skips(d, plain)
 		if skipped == "" {
 			return ""
 		}

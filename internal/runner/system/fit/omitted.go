@@ -89,6 +89,8 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
 		"bounds":             !before.IsBuiltIn() && overridden(before.Bounds, after.Bounds),
+		"load.scripted":      len(after.Load.Scripted) < len(before.Load.Scripted),
+		"load.servers":       after.Load.Servers < before.Load.Servers,
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,

@@ -1,0 +1,165 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"muster/checker/verdict"
+	"muster/model"
+)
+
+// pairObserveInterval is long, because the observers' lists would otherwise be most of the cost of a run.
+const pairObserveInterval = 4 * time.Second
+
+// aroundFaults returns a scenario with some rounds of faults, light clients of both protocols, writes around each
+// fault, and an end that uses what is older than all faults.
+func aroundFaults(rounds []Plan, timing Timing) Scenario {
+	const outage = 15 * time.Second // outlasts a probe
+	bounds := tightBounds.OrDefaults()
+	plan := slices.Concat(rounds...).expanded()
+	stable := plan.lastTime() + timing.Converge + time.Second
+	scripts := slices.Concat(oldClients(plan, stable), oppositeWriters(rounds, stable), visitors(rounds))
+	for i := range scripts {
+		scripts[i].Number = i + 1
+	}
+	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
+	silence := model.Silence{Client: 1, From: plan.lastTime() + time.Second}
+	plan = append(plan, At(expired, Kill(Leader))) // the leader has a vote, and each other node is now needed
+	stop := expired + timing.Converge
+	s := Scenario{
+		Profiles: []Profile{Nacos2},
+		Cluster:  Nodes(pairNodes),
+		Load: model.Load{
+			EphemeralClients: 3, PersistentClients: 4, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
+			OperationsPerSecond: 8, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
+			RandomPhases: true, WarmUp: warmUp, Stop: stop, Lulls: lullsBetween(plan),
+			Scripted: scripts, Silences: []model.Silence{silence},
+			Servers: 3, Outages: []model.Outage{{Server: 1, From: stable}, {Server: 2, From: stable, For: outage}},
+			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: 2 * time.Second, CanaryAt: stable},
+		},
+		Plan:   plan,
+		Lasts:  stop + bounds.Sync + pairWatch,
+		Bounds: tightBounds,
+		Expect: expectCorrect.With(Expect{verdict.Probed: verdict.Holds}),
+	}
+	s.Cluster.StartWithin = s.defaultStartWithin()
+	return s
+}
+
+// withHabits gives the clients some of the habits that add no calls. Each bit of turn decides about one.
+func withHabits(s Scenario, turn int) Scenario {
+	v := &s.Load.Variety
+	for i, habit := range []*bool{&v.Roaming, &v.Subscribing, &v.Retries, &v.Omissions, &v.FullHeartbeats} {
+		*habit = turn>>i&1 == 1
+	}
+	if turn%5 == 0 {
+		s.Cluster = s.Cluster.WithAccounts()
+		s.Cluster.Accounts.Login = Login{Name: "nacos", Password: "nacos"} // servers need an administrator
+	}
+	return s
+}
+
+// withAllFeatures adds the clients that use the rest of the registry, and the checks for leaks.
+func withAllFeatures(s Scenario, timing Timing) Scenario {
+	v := &s.Load.Variety
+	v.Providers = 4
+	v.Consumers = 3
+	v.Operators = 1
+	v.Batchers = 1
+	v.Pace = 3 * time.Second
+	v.NewestAPI = 3
+	v.Patches = true
+	v.Repeats = true
+	v.SmallChanges = true
+	s.Plan = append(s.Plan, At(s.Load.Stop, Restart(Victims))) // a leak shows only without faults
+	s.Load.Lulls = append(s.Load.Lulls, model.Lull{From: s.Load.Stop, For: timing.Converge - pairWatch})
+	s.Load.Stop += timing.Converge + pairWatch
+	s.Lasts += timing.Converge + pairWatch
+	s.Expect = s.Expect.With(Expect{
+		verdict.Services: verdict.Holds, verdict.Released: verdict.Holds, verdict.Unblocked: verdict.Holds,
+	})
+	return s
+}
+
+// lullsBetween returns lulls for the times at which no step is near.
+func lullsBetween(plan Plan) (lulls []model.Lull) {
+	const lead, busy, shortest = 2 * time.Second, 3 * time.Second, 8 * time.Second
+	for i, next := range plan[1:] {
+		from := plan[i].At + busy
+		if length := next.At - lead - from; length >= shortest {
+			lulls = append(lulls, model.Lull{From: from, For: length})
+		}
+	}
+	return lulls
+}
+
+// scriptedService is the service of the scripts. It has no subscribers, who would each get its long list.
+const scriptedService = 2
+
+// atEachOwner returns a client at each node, which is responsible for it.
+func atEachOwner(name string, protocol model.Protocol, actions ...model.Action) (all []model.Scripted) {
+	for node := 1; node <= pairNodes; node++ {
+		client := script(fmt.Sprintf("%s-%s", name, protocol), node, scriptedService, 0, actions...)
+		client.Protocol = protocol
+		client.Owner = node
+		all = append(all, client)
+	}
+	return all
+}
+
+// oldClients returns clients that register before the faults. Some die just before the first one. The others change
+// nothing until the last one is over. They then die, or change their instance and leave once the cluster is stable.
+func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
+	diesBefore := does(plan[0].At-time.Second, model.ClientSilent)
+	diesAfter := does(plan.lastTime()+time.Second, model.ClientSilent)
+	changes := model.Action{At: stable, Do: model.Register, Weight: 2, Version: "changed"}
+	leaves := does(stable+2*pairObserveInterval, model.Deregister)
+	for _, protocol := range []model.Protocol{model.HTTP, model.GRPC} {
+		all = slices.Concat(all, atEachOwner("dies-before", protocol, registers, diesBefore),
+			atEachOwner("dies-after", protocol, registers, diesAfter),
+			atEachOwner("leaves", protocol, registers, changes, leaves))
+	}
+	return all
+}
+
+// oppositeWriters returns a client for each node and each other owner. It registers just after each fault has begun,
+// and deregisters while that request may still be held up. Further clients make one write in each round, which stays.
+func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted) {
+	const soon, later = 100 * time.Millisecond, 2 * time.Second
+	var brief []model.Action
+	lasting := []model.Action{registers}
+	for i, round := range rounds {
+		for _, step := range slices.CompactFunc(slices.Clone(round), func(a, b Step) bool { return a.At == b.At }) {
+			brief = append(brief, does(step.At+soon, model.Register), does(step.At+later, model.Deregister))
+		}
+		opposite := []model.Call{model.Deregister, model.Register}[i%2]
+		lasting = append(lasting, does(round.lastTime()+time.Second, opposite))
+	}
+	for node := 1; node <= pairNodes; node++ {
+		for owner := 1; owner <= pairNodes; owner++ {
+			if owner != node {
+				client := script(fmt.Sprintf("brief-for-%s", NodeName(owner)), node, scriptedService, 0, brief...)
+				client.Owner = owner
+				all = append(all, client)
+			}
+		}
+	}
+	lasting = append(lasting, does(stable, model.Deregister)) // a script cannot leave a node that dies
+	return append(all, atEachOwner("alternates", model.HTTP, lasting...)...)
+}
+
+// visitors returns clients that connect during the first fault of a round, and so have state that it has shaped. They
+// hang up in the next round.
+func visitors(rounds []Plan) (all []model.Scripted) {
+	const inside = 1500 * time.Millisecond
+	for i, round := range rounds {
+		actions := []model.Action{does(round[0].At+inside, model.Register)}
+		if i+1 < len(rounds) {
+			actions = append(actions, hangsUp(rounds[i+1][0].At+inside))
+		}
+		all = append(all, atEachOwner(fmt.Sprintf("visitor-%d", i+1), model.GRPC, actions...)...)
+	}
+	return all
+}
