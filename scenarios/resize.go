@@ -24,7 +24,9 @@ func (s Scenario) Enlarged(nodes int) Scenario {
 	period := turn[0].At - s.Plan[end-4].At
 	plan := slices.Clone(s.Plan)
 	for number := written + 1; number <= nodes; number++ {
-		turn = turn.after(period)
+		turn = slices.Clone(turn)
+		turn[0].At += period
+		turn[1].At += period
 		turn[0].Fault.On = []Role{Node(number)}
 		plan = append(plan, turn...)
 	}

@@ -15,7 +15,7 @@ import (
 // it gives the same result on every computer.
 const budget = 1_500_000
 
-// minRuns is how many runs the budget allows, however long they are. A tour would otherwise get only a few.
+// minRuns is how many runs the budget allows, however long they are. A long case would otherwise get few.
 const minRuns = 40
 
 type (

@@ -51,7 +51,7 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 			}
 		}
 	}
-	// Most of a long run, such as a search's tour, is episodes that do not matter, and the waits between them.
+	// Most of a long run is faults that do not matter, and the waits between them.
 	shortenLongRun := func() {
 		const long = 4 * time.Minute
 		if s.Best.Case.End() > long {
