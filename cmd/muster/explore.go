@@ -16,12 +16,11 @@ import (
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
-each node's settings, the load and the faults from the seed, and prefers faults that it has not tried. Some runs are
-tours of several overlapping faults. To vary a run, it replays it until a node logs an event, and injects a fault there.
-Some also preempt goroutines. A variation of such a run may stop a node while one of its goroutines is delayed.
-Many short runs fail, stall or interrupt a single system call, and some send generated requests to any route.
-A --registry is also used as a store with revisions, and gets faults that end near its timers. The triggers of its
-known bugs are left out.
+each node's settings, the load and the faults from the seed, and prefers faults that it has not tried. Other runs are
+trials of the catalog's families, such as every-place; with a FAMILY, all new runs are. To vary a run, it replays it
+until a node logs an event, and injects a fault there. Some runs also preempt goroutines. A variation of such a run may
+stop a node while one of its goroutines is delayed. Some runs send generated requests to any route. A --registry is also
+used as a store with revisions. The triggers of its known bugs are left out.
 
 --registry also names a store, such as raft, or a known bug; muster scenarios --bugs lists both. For a bug, muster
 builds the release that has it, and runs the bug's scenario with one seed after another until its symptom shows. The
@@ -54,7 +53,7 @@ func newExploreCommand() *cobra.Command {
 	var seed uint64
 	var queue sweep.Queue
 	command := &cobra.Command{
-		Use:         "explore",
+		Use:         "explore [FAMILY...]",
 		SuggestFor:  []string{"find"},
 		Short:       "Search for faults under which the system violates a property",
 		Annotations: simulating,
@@ -68,10 +67,11 @@ func newExploreCommand() *cobra.Command {
   muster explore --registry nats#7564                # reproduce a known bug, and check its fix
   muster explore --registry nats#7564@v2.12.1        # does another release have it?
   muster explore --against main --for 3m             # search for a regression
+  muster explore every-pair                          # start only from this family's trials
   muster explore --preempt                           # look for races in every run
   muster explore --for 8h --stop-after 5             # up to five kinds of failure`,
-		Args: noArguments,
-		RunE: func(command *cobra.Command, _ []string) error {
+		RunE: func(command *cobra.Command, families []string) error {
+			s.Families = families
 			s.Seed, s.Queue, s.Login = given(command, "seed", &seed), queue.Address, queue.Login
 			s.Stdout, s.Stderr = command.OutOrStdout(), command.ErrOrStderr()
 			s.Verbose = isVerbose(command) || s.ListReached
@@ -88,7 +88,7 @@ func newExploreCommand() *cobra.Command {
 				compare.Spec, compare.Seed, compare.Jobs, compare.Out = s.Spec, s.Seed, s.Jobs, s.Out
 				compare.Limit, compare.StopAfter = s.Limit, s.StopAfter
 				compare.Stdout, compare.Stderr = s.Stdout, s.Stderr
-				return compare.Explore(command.Context(), s.Ignored, s.Runs)
+				return compare.Explore(command.Context(), families, s.Ignored, s.Runs)
 			}
 			return s.Run(command.Context())
 		},
@@ -122,6 +122,10 @@ func newExploreCommand() *cobra.Command {
 
 // checkFlagsOfClientBug refuses the flags that the test of a client library would ignore.
 func checkFlagsOfClientBug(command *cobra.Command) (err error) {
+	if command.Flags().NArg() > 0 {
+		return fmt.Errorf("a bug of a client library has its own test, and takes no family; got %s",
+			command.Flags().Arg(0))
+	}
 	command.Flags().Visit(func(flag *pflag.Flag) {
 		if !slices.Contains([]string{"registry", "seed", "runs", "for", "jobs", "out"}, flag.Name) {
 			err = fmt.Errorf("a bug of a client library takes only --seed, --runs, --for, --jobs and --out; got --%s",

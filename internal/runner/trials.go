@@ -30,6 +30,10 @@ type expansion struct {
 // expand fits the family of a job to the system.
 func (r Runner) expand(ctx context.Context, j scenarios.Job) (expansion, error) {
 	family, _ := j.Scenario.Family()
+	return r.fit(ctx, family, j.Seed)
+}
+
+func (r Runner) fit(ctx context.Context, family scenarios.Family, seed uint64) (expansion, error) {
 	members, err := fit.Members(r.System.Description, family)
 	if err != nil {
 		return expansion{}, err
@@ -46,16 +50,26 @@ func (r Runner) expand(ctx context.Context, j scenarios.Job) (expansion, error) 
 	if len(members) == 0 {
 		err = cmp.Or(err, fmt.Errorf("no run of %s applies to %s", family.Name, r.System.Server.Name))
 	}
-	return expansion{r, family, j.Seed, members}, err
+	return expansion{r, family, seed, members}, err
 }
 
-// Trials returns the trials of a job whose scenario is the entry of a family: the members, and then their branches.
-// It runs the members if the family has branches. A member that fails has none.
-func (r Runner) Trials(ctx context.Context, j scenarios.Job) (trials []scenarios.Trial, _ error) {
-	e, err := r.expand(ctx, j)
+// Trial is a fitted trial.
+type Trial struct {
+	scenarios.Trial
+	// Survey is the claim of the member from whose run it branches. It is empty for a member.
+	Survey string
+}
+
+// Trials returns the trials of a family with a seed: the members, and then their branches. It runs the members if the
+// family has branches. A member that fails has none. survey, if not empty, selects the one member with that claim.
+func (r Runner) Trials(ctx context.Context, f scenarios.Family, seed uint64, survey string) (trials []Trial, _ error) {
+	e, err := r.fit(ctx, f, seed)
 	if err != nil {
 		return nil, err
 	}
+	e.members = slices.DeleteFunc(e.members, func(m fit.Member) bool {
+		return survey != "" && m.Scenario.Claim != survey
+	})
 	all := e.asTrials()
 	if e.family.Branches != nil {
 		surveys := slices.Collect(e.run(ctx, all, func() bool { return false }))
@@ -67,7 +81,11 @@ func (r Runner) Trials(ctx context.Context, j scenarios.Job) (trials []scenarios
 		all = append(all, e.branches(surveys)...)
 	}
 	for _, t := range all {
-		trials = append(trials, t.Trial)
+		fitted := Trial{Trial: t.Trial}
+		if t.isBranch {
+			fitted.Survey = e.members[t.member].Scenario.Claim
+		}
+		trials = append(trials, fitted)
 	}
 	return trials, ctx.Err()
 }

@@ -6,10 +6,12 @@
 //	   ▲           │                                          └─► suspected? ──► fresh seeds on both builds
 //	   └── aim ◄───┘ the changed code that the run reached
 //
-// The two commands differ only in their source of cases: listed.go and drawn.go.
+// The two commands differ only in their sources of cases: listed.go and drawn.go. Both mix them (mixed.go) with the
+// trials of families (trials.go), beginning with those at changed places (guided.go).
 package against
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -73,15 +75,20 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	}
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(omitted, changes))
 	c.seeds = seeds
-	return c.run(ctx, changed, func() (_ caseSource, err error) {
-		c.lost, err = c.lostScenarios(ctx)
-		return c.list(fitted, len(chosen) > 0), err
+	for _, s := range chosen {
+		c.arguments = appendNew(c.arguments, cmp.Or(s.File, s.Name))
+	}
+	return c.run(ctx, changed, func(limited context.Context) (_ caseSource, err error) {
+		if c.lost, err = c.lostScenarios(ctx); err != nil {
+			return nil, err
+		}
+		return c.simulated(limited, fitted)
 	})
 }
 
-// Explore compares the builds in drawn cases: at most limit of them, unless that is 0. The ignored properties are not
-// judged. The error carries the exit code.
-func (o Options) Explore(ctx context.Context, ignored []string, limit int) error {
+// Explore compares the builds in the trials of some families, or else in all trials, the catalog and drawn cases. It
+// runs at most limit cases, unless that is 0. The ignored properties are not judged. The error carries the exit code.
+func (o Options) Explore(ctx context.Context, families, ignored []string, limit int) error {
 	if err := o.Spec.Check(source.Search); err != nil {
 		return err
 	}
@@ -89,7 +96,10 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
-	c.ignored, c.maxCases = ignored, limit
+	c.isSearch = true
+	c.arguments = families
+	c.ignored = ignored
+	c.maxCases = limit
 	base, err := c.named.Spec.Resolve()
 	if err != nil {
 		return err
@@ -106,6 +116,7 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 	if err != nil {
 		return err
 	}
+	space.Only = families
 	if err := space.Validate(); err != nil {
 		return err
 	}
@@ -118,7 +129,9 @@ func (o Options) Explore(ctx context.Context, ignored []string, limit int) error
 		return err
 	}
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(settings.Summary, settings.Changes))
-	return c.run(ctx, changed, func() (caseSource, error) { return c.draw(ctx, space, limit) })
+	return c.run(ctx, changed, func(limited context.Context) (caseSource, error) {
+		return c.searched(ctx, limited, space)
+	})
 }
 
 var folderName = regexp.MustCompile(`^(simulate|explore)-against(-|$)`)
@@ -151,8 +164,11 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 	return c, nil
 }
 
-// run builds the base, compares the builds in the cases of a source, and reports.
-func (c *comparison) run(ctx context.Context, changed *open.System, openCases func() (caseSource, error)) (err error) {
+// run builds the base, compares the builds in the cases of a source, and reports. The context of openCases ends
+// with the time of the comparison.
+func (c *comparison) run(
+	ctx context.Context, changed *open.System, openCases func(context.Context) (caseSource, error),
+) (err error) {
 	release, err := runs.Claim(ctx, c.folder, c.Stderr)
 	if err != nil {
 		return err
@@ -171,7 +187,7 @@ func (c *comparison) run(ctx context.Context, changed *open.System, openCases fu
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if c.source, err = openCases(); err != nil {
+	if c.source, err = openCases(limited); err != nil {
 		return fmt.Errorf("--against %s: %w", c.named.Name, err)
 	}
 	defer c.openAPI()()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -25,6 +26,8 @@ type aim struct {
 	// cases counts the cases that have run, and reaching counts them for each block of Targets.
 	cases    int
 	reaching map[*coverage.Block]int
+	// guided holds the cases that have started from a guided source.
+	guided []*candidate
 	// unlocated is set if the changed lines were not found.
 	unlocated bool
 }
@@ -104,9 +107,54 @@ func (a *aim) rarity(v visit) float64 {
 	return rarity
 }
 
-// order sorts cases by the functions that they ran in earlier comparisons. A case scores 1/n for each changed function
+// interest scores the first run of a case by the blocks at the change that it reached. The fewer cases have reached a
+// block, the more it counts.
+func (a *aim) interest(c *candidate) (sum float64) {
+	for _, v := range c.visits {
+		weight := math.Log(float64(a.cases) / float64(a.reaching[v.block]))
+		if !v.changed {
+			weight *= nearWeight
+		}
+		sum += weight
+	}
+	return sum
+}
+
+// promiseOfTraits returns a function that scores a trait from 0 to 1, by the mean interest of the guided cases with it.
+// Each trait begins with one imaginary case of the highest interest, so that all get tried. A case that only the new
+// build fails has that interest too.
+func (a *aim) promiseOfTraits() func(trait string) float64 {
+	interests := make([]float64, len(a.guided))
+	highest := math.SmallestNonzeroFloat64
+	for i, c := range a.guided {
+		interests[i] = a.interest(c)
+		highest = max(highest, interests[i])
+	}
+	sums, counts := map[string]float64{}, map[string]float64{}
+	for i, c := range a.guided {
+		if c.violations > 0 {
+			interests[i] = highest
+		}
+		for _, trait := range c.traits {
+			sums[trait] += interests[i] / highest
+			counts[trait]++
+		}
+	}
+	return func(trait string) float64 { return (1 + sums[trait]) / (1 + counts[trait]) }
+}
+
+// earlierRun returns the functions that a case ran in an earlier comparison.
+type earlierRun func(*candidate) (functions []string, known bool)
+
+// order sorts cases by their scores.
+func (a *aim) order(cases []*candidate, ran earlierRun) {
+	score := a.scores(cases, ran)
+	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })
+}
+
+// scores rates cases by the functions that they ran in earlier comparisons. A case scores 1/n for each changed function
 // that it ran, if n cases did. Cases that have never run score 0, and so precede those that ran no changed function.
-func (a *aim) order(cases []*candidate, ran func(*candidate) (functions []string, known bool)) {
+func (a *aim) scores(cases []*candidate, ran earlierRun) map[*candidate]float64 {
 	changed := map[string]bool{}
 	for _, b := range a.Changed {
 		changed[changes.FunctionOf(b)] = true
@@ -129,7 +177,7 @@ func (a *aim) order(cases []*candidate, ran func(*candidate) (functions []string
 			score[c] += 1 / float64(casesOf[name])
 		}
 	}
-	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })
+	return score
 }
 
 // functionsKey is the key under which the cache has the functions that a case ran. They only decide the order of

@@ -34,9 +34,8 @@ type api struct {
 }
 
 const (
-	// The first batches come before all cases. A search adds one for every casesPerBatch, which takes about a sixth of
-	// its time.
-	firstBatches, casesPerBatch = 3, 2
+	// The first batches come before all cases. A search adds one for each drawn case.
+	firstBatches = 3
 	// maxReduced is the number of differences that are reduced, after which no further batch is sent.
 	maxReduced = 2
 	// Once the batches and reductions have taken 1/timeParts of the time, only a first difference is still reduced. A
@@ -64,8 +63,10 @@ func (c *comparison) openAPI() (end func()) {
 // askAPI returns the task that reduces a difference or sends a batch, or the zero task if neither is due.
 func (c *comparison) askAPI() task {
 	a, allowed := &c.api, firstBatches
-	if c.listed == nil {
-		allowed += len(c.started) / casesPerBatch
+	for _, s := range c.started {
+		if c.isDrawn(s) {
+			allowed++
+		}
 	}
 	switch {
 	case a.comparison == nil || a.reducing >= maxReduced:
@@ -77,7 +78,7 @@ func (c *comparison) askAPI() task {
 		return c.reduceAPI(a.reducing - 1)
 	case a.batches < allowed && a.failed == nil:
 		a.batches++
-		return c.sendBatch(*cmp.Or(c.Seed, new(uint64(1)))<<16 + uint64(a.batches))
+		return c.sendBatch(c.firstSeed()<<16 + uint64(a.batches))
 	}
 	return task{}
 }

@@ -2,8 +2,10 @@ package against
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"muster/checker"
@@ -23,7 +25,9 @@ import (
 type builds struct {
 	base, changed *open.System
 	exact.Builds
-	cache cache
+	// restrict applies the flags of a search to a scenario of the catalog, and reports whether anything is left of it.
+	restrict func(scenarios.Scenario) (scenarios.Scenario, bool)
+	cache    cache
 	// baseKey identifies the base's node, the clients, and this executable with its simulator and checkers.
 	baseKey string
 }
@@ -36,7 +40,11 @@ type outcome struct {
 	// Unplayable is set if a fault could not be injected with this seed.
 	Unplayable bool      `json:"unplayable,omitempty"`
 	Run        exact.Run `json:"run"`
+	// Missed is set if a fault never met the call at which it aimed.
+	Missed bool `json:"missed,omitempty"`
 
+	// scenario is what has run, without the defects of the new build.
+	scenario       scenarios.Scenario
 	hits           []sim.Hit
 	known          map[string]int
 	decided        []verdict.Property
@@ -50,6 +58,7 @@ func (o *outcome) broken() bool {
 
 func (c *comparison) openBuilds(ctx context.Context, changed *open.System) (b builds, err error) {
 	b = builds{changed: changed, cache: openCache(c.Again)}
+	b.restrict = func(s scenarios.Scenario) (scenarios.Scenario, bool) { return s, true }
 	if b.base, err = changed.OpenBase(ctx, c.named, c.Stderr); err == nil {
 		b.Builds = exact.Builds{Base: b.base.Programs, Changed: changed.Programs, Defects: changed.Spec.Defects}
 		b.baseKey, err = b.base.Programs.Build()
@@ -63,13 +72,46 @@ func (b *builds) identical(ctx context.Context) bool {
 }
 
 // runChanged runs a case on the new build.
-func (b *builds) runChanged(ctx context.Context, s scenarios.Scenario, seed uint64) (*outcome, error) {
+func (b *builds) runChanged(ctx context.Context, of *candidate, seed uint64) (*outcome, error) {
+	equivalents, err := b.equivalents(ctx, b.Changed, of, seed)
+	if err != nil {
+		return nil, err
+	}
+	s := equivalents[0]
 	s.Known = b.changed.Spec.KnownFor(s)
-	return outcomeOf(ctx, b.Changed, b.WithDefects(s), seed)
+	o, err := outcomeOf(ctx, b.Changed, b.WithDefects(s), seed)
+	if err == nil {
+		o.scenario = equivalents[0]
+	}
+	return o, err
 }
 
-// runBase runs a case on the base, unless its outcome is cached.
-func (b *builds) runBase(ctx context.Context, s scenarios.Scenario, seed uint64) (o *outcome, err error) {
+// runBase runs a case on the base. If several of its sites may be that of a trial, it returns the first run that fails,
+// so that an old bug is no regression.
+func (b *builds) runBase(ctx context.Context, of *candidate, seed uint64) (first *outcome, _ error) {
+	equivalents, err := b.equivalents(ctx, b.Base, of, seed)
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range equivalents {
+		o, err := b.runOnBase(ctx, s, seed)
+		if wider := s.WithoutStacks(); err == nil && o.Missed && !reflect.DeepEqual(wider.Plan, s.Plan) {
+			s = wider // the stack is from the new build, whose lines have moved
+			o, err = b.runOnBase(ctx, s, seed)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if o.scenario = s; o.broken() {
+			return o, nil
+		}
+		first = cmp.Or(first, o)
+	}
+	return first, nil
+}
+
+// runOnBase runs a scenario on the base, unless its outcome is cached.
+func (b *builds) runOnBase(ctx context.Context, s scenarios.Scenario, seed uint64) (o *outcome, err error) {
 	if defect, err := b.unknownDefect(s); defect != "" || err != nil {
 		return &outcome{Unable: "the base lacks the defect " + defect}, err
 	}
@@ -135,6 +177,6 @@ func outcomeOf(ctx context.Context, programs *simulated.Programs, s scenarios.Sc
 	return &outcome{
 		Sample: regression.NewSample(made.Run, made.Verdicts, checker.Measure(made.Input)), Run: made.Exact,
 		Unplayable: ending == run.InjectionFailed, exited: ending == run.Exited, hits: made.Hits,
-		known: knownfile.Count(made.Verdicts), decided: decided,
+		known: knownfile.Count(made.Verdicts), decided: decided, Missed: s.MissedCall(made.Input.Plan),
 	}, nil
 }

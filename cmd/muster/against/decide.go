@@ -23,10 +23,10 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 	include := func(of *candidate, seed uint64) {
 		file, unsaved := c.saveScenario(of, seed)
 		err = cmp.Or(err, unsaved)
-		if of.label != "" {
+		if of.label != "" && of.trial == nil {
 			drawn = append(drawn, file)
 		} else {
-			files = append(files, file)
+			files = appendNew(files, file)
 		}
 		unfinished = slices.DeleteFunc(unfinished, func(s *candidate) bool { return s == of })
 	}
@@ -59,16 +59,18 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 		include(s, s.unanswered.Sample.Seed)
 	}
 	var firstSeed []string
-	if c.listed != nil { // a name from the catalog has no seed
+	if slices.ContainsFunc(unanswered, func(s *candidate) bool { return !c.isDrawn(s) }) { // a name has no seed
 		firstSeed = numberFlag("--seed", c.Seed)
 	}
 	compareIncluded(firstSeed, countFlag("--seeds", c.seeds))
 
 	named, seed := argumentsFor(unfinished), numberFlag("--seed", c.Seed)
 	switch {
-	case len(named) > 0, len(commands)+len(c.lost) == 0 && c.listed != nil && len(unfinished) > 0:
+	case len(named) > 0, len(commands)+len(c.lost) == 0 && !c.isSearch && len(unfinished) > 0:
 		commands = append(commands, c.command("simulate", c.Spec, named, seed, countFlag("--seeds", c.seeds)))
-	case len(commands) > 0, c.listed != nil, r.Cases == 0 && len(c.test.Uncompared()) > 0:
+	case len(c.unlisted) > 0 && !c.isSearch:
+		commands = append(commands, c.command("simulate", c.Spec, c.arguments, seed, countFlag("--seeds", c.seeds)))
+	case len(commands) > 0, !c.isSearch, r.Cases == 0 && len(c.test.Uncompared()) > 0:
 		// More time for the other cases would not decide anything.
 	default:
 		commands = append(commands, c.command("explore", c.Spec, c.searchFlags()))
@@ -76,31 +78,39 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 	return strings.Join(commands, "\n"), err
 }
 
-// searchFlags returns the flags that only muster explore has, and its seed.
+// searchFlags returns the arguments and the flags that only muster explore has, and its seed.
 func (c *comparison) searchFlags() (flags []string) {
 	if len(c.ignored) > 0 {
 		flags = []string{"--ignore", strings.Join(c.ignored, ",")}
 	}
-	return slices.Concat(flags, numberFlag("--seed", c.Seed), countFlag("--runs", c.maxCases))
+	return slices.Concat(c.arguments, flags, numberFlag("--seed", c.Seed), countFlag("--runs", c.maxCases))
 }
 
 // repeat returns the command that makes the whole comparison again.
 func (c *comparison) repeat() string {
-	if c.listed == nil {
+	if c.isSearch {
 		return c.commandFor(c.Limit, "explore", c.Spec, c.searchFlags())
 	}
-	return c.commandFor(c.Limit, "simulate", c.Spec, argumentsFor(c.listed), numberFlag("--seed", c.Seed),
+	return c.commandFor(c.Limit, "simulate", c.Spec, c.arguments, numberFlag("--seed", c.Seed),
 		countFlag("--seeds", c.seeds))
 }
 
 // argumentsFor returns the distinct arguments with which the user has named some of these cases.
 func argumentsFor(cases []*candidate) (named []string) {
 	for _, s := range cases {
-		if argument := cmp.Or(s.scenario.File, s.scenario.Name); s.named && !slices.Contains(named, argument) {
-			named = append(named, argument)
+		if s.named {
+			named = appendNew(named, cmp.Or(s.scenario.File, s.scenario.Name))
 		}
 	}
 	return named
+}
+
+// appendNew appends an argument unless the list has it.
+func appendNew(arguments []string, argument string) []string {
+	if slices.Contains(arguments, argument) {
+		return arguments
+	}
+	return append(arguments, argument)
 }
 
 // command returns the command line of a comparison with the same base and more time.

@@ -105,9 +105,11 @@ func (c *comparison) control(idle bool) task {
 		return cmp.Or(trueFirst(a.broken, b.broken), failed[a.kind()]-failed[b.kind()], len(b.Answers)-len(a.Answers))
 	})
 	p.planned = true
+	p.runs += exact.Controls // on both builds, but only a part of each run
 	doubtful := p.Pair
+	scenario := p.scenarioWith(p.seed)
 	return task{aside: func(ctx context.Context) (func(), error) {
-		result, err := c.builds.Confirm(ctx, p.scenario, p.seed, doubtful)
+		result, err := c.builds.Confirm(ctx, scenario, p.seed, doubtful)
 		return func() { p.Pair, p.controlled = result, true }, err
 	}}
 }

@@ -1,7 +1,6 @@
 package against
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -16,14 +15,12 @@ const (
 	variedFrom = 12
 )
 
-// drawn is the source of muster explore. It alternates between new cases and variations. The new cases do not depend
+// drawn is a source of muster explore. It alternates between new cases and variations. The new cases do not depend
 // on the change, so that comparisons with the same base share its cached runs.
 type drawn struct {
-	generator *explore.Generator
-	aim       *aim
-	earlier   func(*candidate) ([]string, bool)
-	// limit is the largest number of cases, or 0.
-	limit          int
+	generator      *explore.Generator
+	aim            *aim
+	earlier        earlierRun
 	fresh, varying *rand.Rand
 	waiting        []*candidate
 	// cases holds what each candidate was made from, and varied counts its variations.
@@ -32,21 +29,18 @@ type drawn struct {
 }
 
 // draw returns the source of the cases that the base supports. If the new build lacks anything else, it is worse.
-func (c *comparison) draw(ctx context.Context, space explore.Space, limit int) (*drawn, error) {
+func (c *comparison) draw(ctx context.Context, space explore.Space) (*drawn, error) {
 	generator, lacks, err := explore.NewGenerator(ctx, c.builds.base.Programs, space)
 	c.baseLacks = lacks
-	seed := *cmp.Or(c.Seed, new(uint64(1)))
+	seed := c.firstSeed()
 	return &drawn{
-		generator: generator, aim: &c.aim, earlier: c.earlierFunctions, limit: limit,
+		generator: generator, aim: &c.aim, earlier: c.earlierFunctions,
 		fresh: rand.New(rand.NewPCG(seed, 1)), varying: rand.New(rand.NewPCG(seed, 2)),
 		cases: map[*candidate]explore.Case{}, varied: map[*candidate]int{},
 	}, err
 }
 
 func (d *drawn) next(started, suspects []*candidate) *candidate {
-	if d.limit > 0 && len(started) >= d.limit {
-		return nil
-	}
 	if len(started)%2 == 1 {
 		if c, found := d.variation(started, suspects); found {
 			return d.candidate(c)
@@ -67,6 +61,7 @@ func (d *drawn) next(started, suspects []*candidate) *candidate {
 // it varies a case around the moment at which its machines diverged, if that is rare, or else around the moment at
 // which it reached rare changed code.
 func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found bool) {
+	suspects = slices.DeleteFunc(slices.Clone(suspects), func(c *candidate) bool { return c.screened })
 	if len(suspects) > 0 && suspects[0].violations > 0 && !suspects[0].mostlyBroken() {
 		parent := d.cases[suspects[0]]
 		return d.generator.Around(parent, parent.Until, d.varying), true
@@ -104,4 +99,27 @@ func (d *drawn) candidate(of explore.Case) *candidate {
 	}
 	d.cases[c] = of
 	return c
+}
+
+// searched returns the sources of muster explore: the families, and unless it names any, drawn cases and the catalog.
+// limited ends with the time of the comparison.
+func (c *comparison) searched(ctx, limited context.Context, space explore.Space) (caseSource, error) {
+	c.builds.restrict = space.Restrict
+	families := space.Families()
+	trials, err := c.listTrials(limited, families, false)
+	if err != nil || len(space.Only) > 0 {
+		return c.changedFirst(trials, func(*mixed) {}), err
+	}
+	drawn, err := c.draw(ctx, space)
+	if err != nil {
+		return nil, err
+	}
+	var catalog []*candidate
+	if len(families) > 0 { // otherwise the cases have other clients, or all have preemption
+		catalog, err = c.catalog(ctx)
+	}
+	return c.changedFirst(trials, func(m *mixed) {
+		m.add(drawn, drawnShare)
+		m.add(new(c.guide(catalog)), scenariosShare)
+	}), err
 }

@@ -22,7 +22,7 @@ func (c *comparison) suspectLines(ctx context.Context, p *pair) []difference.Lin
 	if effect.Machines == (exact.Interval{}) { // only an assertion or a leak shows the change
 		effect.Machines.To = p.scenario.Lasts
 	}
-	lines, err := c.builds.Suspects(ctx, p.scenario, p.seed, effect, c.pairs.evidence)
+	lines, err := c.builds.Suspects(ctx, p.scenarioWith(p.seed), p.seed, effect, c.pairs.evidence)
 	if err != nil && ctx.Err() == nil {
 		c.notes = append(c.notes, fmt.Sprintf("The changed line of a difference was not found: %v.", err))
 	}

@@ -6,14 +6,53 @@ import (
 	"errors"
 	"io"
 	"math/rand/v2"
+	"slices"
 
 	"muster/checker/facts"
+	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
 	"muster/scenarios"
 )
 
-// listed is the source of muster simulate: each scenario once.
+// listed is a source of muster simulate: each scenario once.
 type listed struct{ waiting []*candidate }
+
+// simulated returns the sources of muster simulate, for fitted scenarios and entries of families.
+func (c *comparison) simulated(ctx context.Context, fitted []scenarios.Scenario) (caseSource, error) {
+	var families []scenarios.Family
+	var plain []scenarios.Scenario
+	for _, s := range fitted {
+		if family, isFamily := s.Family(); isFamily {
+			families = append(families, family)
+		} else {
+			plain = append(plain, s)
+		}
+	}
+	named := len(c.arguments) > 0
+	trials, err := c.listTrials(ctx, families, named)
+	return c.changedFirst(trials, func(m *mixed) { m.add(c.list(plain, named), scenariosShare) }), err
+}
+
+// catalog returns the scenarios of the catalog that need no further program, as cases of a search.
+func (c *comparison) catalog(ctx context.Context) (cases []*candidate, _ error) {
+	all, err := fit.All(c.builds.changed.Description, nil)
+	if err != nil {
+		return nil, err
+	}
+	able, _, err := c.builds.changed.Supported(ctx, slices.DeleteFunc(all.Scenarios, func(s scenarios.Scenario) bool {
+		_, isFamily := s.Family()
+		return isFamily || fit.Upgrades(s) || s.Applications.Any()
+	}), io.Discard)
+	if errors.Is(err, open.ErrUnknownFlag) {
+		return nil, nil
+	}
+	for _, s := range able {
+		if s, isValid := c.builds.restrict(c.builds.WithoutDefects(s)); isValid {
+			cases = append(cases, &candidate{scenario: s, seed: c.firstSeed(), screened: true})
+		}
+	}
+	return cases, err
+}
 
 // list returns the source for fitted scenarios. named is false for the catalog.
 func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {

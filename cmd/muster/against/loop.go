@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -39,17 +40,37 @@ type candidate struct {
 	// them.
 	minimum int
 	named   bool
+	// screened is set if it is one of many, which the base runs only if the new build fails. trial is nil unless it is
+	// from a family.
+	screened bool
+	trial    *trial
+	// traits describe its faults, if its source is guided.
+	traits []string
 
-	// visits are those of its first run, if that reached the change.
+	// hasRun is set once the new build has run it.
+	hasRun bool
+	// scenarios and baseScenarios hold what each build has run with each seed, if its faults aim at calls.
+	scenarios, baseScenarios map[uint64]scenarios.Scenario
+	// visits are those of its first run.
 	visits []visit
 	// planned and finished count its seeds, and violations those with which only the new build is broken.
 	planned, finished, violations int
+	// runs counts the runs that were planned for it on either build.
+	runs int
 	// unanswered is its first run, if that is broken and the base has not yet run it.
 	unanswered *outcome
 	// diverged is when the machines of the two builds first differed in one of its pairs, or 0.
 	diverged time.Duration
 	// dropped, if not empty, says why it is not compared.
 	dropped string
+}
+
+// scenarioWith returns what the new build has run with a seed, without its defects.
+func (c *candidate) scenarioWith(seed uint64) scenarios.Scenario {
+	if s, differs := c.scenarios[seed]; differs {
+		return s
+	}
+	return c.scenario
 }
 
 // mostlyBroken reports whether only the new build was broken with most seeds so far.
@@ -101,8 +122,16 @@ type comparison struct {
 	known knownfile.Tally
 	// decided holds the properties that a run of the new build has decided.
 	decided []verdict.Property
-	// listed holds all cases of muster simulate, and started the cases that the source has provided.
-	listed, started []*candidate
+	// arguments are those of the command. isSearch is set for muster explore.
+	arguments []string
+	isSearch  bool
+	// listed holds the scenarios of muster simulate, trials those of all families, and started the cases that the
+	// source has provided.
+	listed, trials, started []*candidate
+	// changedPlaces is the source of the trials whose sites have changed.
+	changedPlaces guided
+	// unlisted names the families whose surveys the time has not allowed.
+	unlisted []string
 	// due holds the first runs that await the base.
 	due []task
 	// worst holds the base's worst value of each figure; see badness.
@@ -111,6 +140,8 @@ type comparison struct {
 	failing map[string]task
 	// lead is the number of runs spent on suspects, less their share of those spent on new cases.
 	lead int
+	// pairable counts the cases among which the first minPairs run on both builds.
+	pairable int
 	// reaching counts the cases that reached the change. runs includes the cached ones.
 	reaching, runs, cached int
 	notes                  []string
@@ -180,8 +211,11 @@ func (c *comparison) confirmedEnough() bool {
 // knowsHarm reports whether the runs show what a regression does to clients. The case that confirms it first may show
 // only a side effect, so unless that is severe, the first minPairs cases each get a pair of runs.
 func (c *comparison) knowsHarm() bool {
-	wanted := min(minPairs, cmp.Or(len(c.listed), c.maxCases, minPairs))
-	unpaired := func(s *candidate) bool { return s.finished == 0 }
+	wanted := min(minPairs, cmp.Or(c.maxCases, len(c.listed)+len(c.trials), minPairs))
+	unpaired := func(s *candidate) bool {
+		hasPassed := s.screened && s.hasRun && s.unanswered == nil
+		return s.finished == 0 && !hasPassed
+	}
 	surveyed := len(c.started) >= wanted && !slices.ContainsFunc(c.started[:wanted], unpaired)
 	return surveyed || c.test.Report().Severe()
 }
@@ -192,10 +226,10 @@ func (b *builds) do(ctx context.Context, t task) task {
 		return t
 	}
 	if t.changed == nil {
-		t.changed, t.err = b.runChanged(ctx, t.scenario, t.seed)
+		t.changed, t.err = b.runChanged(ctx, t.candidate, t.seed)
 	}
 	if t.paired && t.err == nil {
-		if t.base, t.err = b.runBase(ctx, t.scenario, t.seed); t.err == nil {
+		if t.base, t.err = b.runBase(ctx, t.candidate, t.seed); t.err == nil {
 			t.pair = exact.Compare(t.base.Run, t.changed.Run)
 		}
 	}
@@ -226,21 +260,30 @@ func (c *comparison) next() (t task) {
 // nextRun returns the task for a new case or another seed, or the zero task.
 func (c *comparison) nextRun() (t task) {
 	suspects := c.suspects()
-	// The first suspect is seldom the one that shows a regression best.
-	early := len(c.started) < minPairs && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
+	isViolated := len(suspects) > 0 && suspects[0].violations > 0
+	// The first suspect is seldom the one that shows a regression best. A changed place may show a violation.
+	hasBetterCases := len(c.started) < minPairs
+	if !isViolated && len(c.changedPlaces.waiting) > 0 {
+		hasBetterCases = true
+	}
+	early := hasBetterCases && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
 	if len(suspects) == 0 || early || c.lead >= headStart {
 		if t = c.search(suspects); t.candidate != nil || len(suspects) == 0 {
-			c.lead = max(0, c.lead-suspectShare)
+			if isViolated || t.candidate == nil || !t.screened { // the many trials earn no runs for a figure
+				c.lead = max(0, c.lead-suspectShare)
+			}
 			return t
 		}
 	}
 	if !suspects[0].mostlyBroken() { // otherwise it will soon be confirmed
 		c.lead += 2
 	}
-	// Only unused seeds are evidence, and listed cases all count from the same one.
-	if s := suspects[0]; s.planned >= s.minimum {
-		for _, other := range c.listed {
-			s.seed = max(s.seed, other.seed)
+	// Only unused seeds are evidence, and all cases but drawn ones count from the same one.
+	if s := suspects[0]; s.planned >= s.minimum && !c.isDrawn(s) {
+		for _, other := range slices.Concat(c.listed, c.started) {
+			if !c.isDrawn(other) {
+				s.seed = max(s.seed, other.seed)
+			}
 		}
 	}
 	return suspects[0].task(true)
@@ -277,16 +320,27 @@ func (c *comparison) start(suspects []*candidate) task {
 	if fresh == nil {
 		return task{}
 	}
-	if c.listed == nil {
+	if c.isDrawn(fresh) {
 		fresh.labelAmong(c.started)
 	}
 	c.started = append(c.started, fresh)
 	return fresh.task(false)
 }
 
+// isDrawn reports whether a case is neither a scenario nor a trial.
+func (c *comparison) isDrawn(s *candidate) bool { return c.isSearch && !s.screened }
+
+// firstSeed returns the seed of the surveys and of the draws.
+func (c *comparison) firstSeed() uint64 { return *cmp.Or(c.Seed, new(uint64(1))) }
+
 // task returns the task for the case's next seed.
 func (c *candidate) task(paired bool) task {
-	c.seed, c.planned = c.seed+1, c.planned+1
+	c.seed++
+	c.planned++
+	c.runs++
+	if paired {
+		c.runs++
+	}
 	return task{candidate: c, seed: c.seed - 1, paired: paired}
 }
 
@@ -310,6 +364,7 @@ func (c *comparison) record(t task) {
 	for _, hit := range t.changed.hits {
 		c.aim.reached.Add(hit.Probe)
 	}
+	t.noteScenarios()
 	for _, property := range t.changed.decided {
 		if !slices.Contains(c.decided, property) {
 			c.decided = append(c.decided, property)
@@ -344,16 +399,43 @@ func (c *comparison) record(t task) {
 	}
 }
 
+// noteScenarios keeps what the builds of a finished task have run, where that is not the case's own scenario.
+func (t task) noteScenarios() {
+	if !t.hasRun {
+		t.hasRun = true
+		t.scenarios = map[uint64]scenarios.Scenario{}
+		t.baseScenarios = map[uint64]scenarios.Scenario{}
+	}
+	if t.trial.hasSite() {
+		t.scenarios[t.seed] = t.changed.scenario
+	}
+	if t.paired && !t.hasSameFaults() {
+		t.baseScenarios[t.seed] = t.base.scenario
+	}
+}
+
+// hasSameFaults reports whether both builds of a paired task have run the same plan.
+func (t task) hasSameFaults() bool {
+	return reflect.DeepEqual(t.base.scenario.Plan, t.changed.scenario.Plan)
+}
+
 // screen takes in the first run of a case, and decides whether the base runs it too.
 func (c *comparison) screen(t task) {
 	visits, functions := c.aim.add(t.changed.hits)
 	c.builds.cache.write(c.functionsKey(t.candidate), functions)
-	t.paired = t.named || c.aim.cases <= minPairs || t.changed.broken()
+	hasOnlyTrials := len(c.arguments) > 0 && len(c.listed) == 0
+	if !t.screened || hasOnlyTrials {
+		c.pairable++
+		t.paired = c.pairable <= minPairs
+	}
+	isAskedFor := t.named && !t.screened
+	t.paired = t.paired || isAskedFor || t.changed.broken()
 	if t.changed.broken() {
 		t.unanswered = t.changed
 	}
-	if c.aim.relevant(functions) {
-		t.visits, c.reaching = visits, c.reaching+1
+	t.visits = visits
+	if c.aim.relevant(functions) && !t.screened {
+		c.reaching++
 		sampled := !c.differs() || c.reaching <= alwaysPaired || c.reaching%pairedEvery == 0
 		t.paired = t.paired || t.minimum > 0 || sampled && !c.pairs.foreseesRescheduling(t.scenario) ||
 			slices.ContainsFunc(t.changed.Sample.Figures, func(f measure.Figure) bool {
@@ -362,6 +444,7 @@ func (c *comparison) screen(t task) {
 			})
 	}
 	if t.paired {
+		t.runs++
 		c.due = append(c.due, t)
 	} else {
 		t.minimum = 0
@@ -370,7 +453,9 @@ func (c *comparison) screen(t task) {
 
 // compare takes in a pair of runs.
 func (c *comparison) compare(t task) {
-	c.addPair(t)
+	if t.hasSameFaults() { // other faults give other answers
+		c.addPair(t)
+	}
 	c.test.Add(t.name(), t.base.Sample, t.changed.Sample)
 	if t.changed.broken() && !t.base.broken() {
 		t.violations++

@@ -14,6 +14,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/exit"
+	"muster/checker/facts"
 	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/cmd/muster/simulate"
@@ -84,7 +85,7 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 // unjudged returns the promises of a registry that none of the drawn cases has decided.
 func (c *comparison) unjudged() (names []string) {
 	d := c.builds.changed.Description
-	if !d.Server.Is(system.AnyRegistry) || c.listed != nil {
+	if !d.Server.Is(system.AnyRegistry) || !c.isSearch {
 		return nil
 	}
 	for _, property := range checker.Properties {
@@ -120,7 +121,8 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 // job returns a run of the new build, in the comparison's folder.
 func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 	j := scenarios.Job{
-		Scenario: c.builds.WithDefects(of.scenario), Seed: seed, Folder: runs.Folder(c.folder, seed, of.name()),
+		Scenario: c.builds.WithDefects(of.scenarioWith(seed)), Seed: seed,
+		Folder: runs.Folder(c.folder, seed, of.name()),
 	}
 	j.Scenario.Seed, j.Scenario.Known = &seed, c.Spec.KnownFor(of.scenario)
 	return j
@@ -139,7 +141,8 @@ func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
 // specOfFiles returns the spec without the options that saved scenario files contain. The catalog needs them.
 func (c *comparison) specOfFiles() source.Spec {
 	spec := c.Spec
-	if slices.ContainsFunc(c.listed, func(s *candidate) bool { return simulate.InCatalog(s.scenario) }) {
+	inCatalog := func(s *candidate) bool { return simulate.InCatalog(s.scenario) }
+	if slices.ContainsFunc(slices.Concat(c.listed, c.started), inCatalog) {
 		return spec
 	}
 	spec.Preempting, spec.Protocol, spec.Profile = scenarios.PreemptSome, "", ""
@@ -192,6 +195,11 @@ func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) err
 
 	j := c.job(of, f.Seed)
 	j.Scenario.Cluster = of.scenario.Cluster // without the defects of the new build
+	if ran, differs := of.baseScenarios[f.Seed]; differs {
+		ran.Seed = j.Scenario.Seed
+		ran.Known = j.Scenario.Known
+		j.Scenario = ran
+	}
 	j.Folder = runs.Folder(filepath.Join(c.folder, baseFolder), f.Seed, of.name())
 	if err := c.rerun(ctx, c.builds.base, j).Err; err != nil {
 		return err
@@ -222,8 +230,8 @@ func (c *comparison) keepOtherFailures(ctx context.Context, r *regression.Report
 // cases that it had not finished by then, and reports whether the user has named any of them.
 func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfinished []*candidate, named bool) {
 	all := c.listed
-	if all == nil {
-		all = c.started
+	if c.isSearch {
+		all = slices.DeleteFunc(slices.Clone(c.started), func(s *candidate) bool { return s.trial != nil })
 	}
 	uncompared := c.test.Uncompared()
 	for _, s := range all {
@@ -242,14 +250,43 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 				name += fmt.Sprintf(" (%d of its %d seeds)", s.minimum-s.finished, s.minimum)
 			}
 			r.Omit(ended, name)
-		case s.finished == 0 && c.listed != nil:
+		case s.finished == 0 && !c.isSearch:
 			r.Omit("they did not reach the changed code", name)
 		}
 	}
 	for _, o := range c.builds.changed.NotRun {
 		r.Omit(o.Why, o.What)
 	}
-	return unfinished, named
+	untried := c.describeTrials(r, ended)
+	// A search promises no case, but a family that muster simulate names is compared only by all its trials.
+	isIncomplete := !c.isSearch && len(c.arguments) > 0 && len(untried)+len(c.unlisted) > 0
+	return append(unfinished, untried...), named || isIncomplete
+}
+
+// describeTrials adds how many trials of each family were not compared, and why. It returns those that have not run.
+func (c *comparison) describeTrials(r *regression.Report, ended string) (untried []*candidate) {
+	for _, name := range c.unlisted {
+		r.Omit(outOfTime, name)
+	}
+	if c.maxCases > 0 && len(c.started) >= c.maxCases {
+		ended = "the number of cases was reached (--runs)"
+	}
+	byFamily, names := facts.Grouped(c.trials, func(s *candidate) string { return s.trial.family.Name }, cmp.Compare)
+	for _, name := range names {
+		counts := map[string]int{} // by reason
+		for _, s := range byFamily[name] {
+			if s.dropped != "" {
+				counts[s.dropped]++
+			} else if !s.hasRun {
+				counts[ended]++
+				untried = append(untried, s)
+			}
+		}
+		for _, why := range slices.Sorted(maps.Keys(counts)) {
+			r.Omit(why, fmt.Sprintf("%s (%d of its %d trials)", name, counts[why], len(byFamily[name])))
+		}
+	}
+	return untried
 }
 
 // describeReach adds how much of the change the runs have reached.

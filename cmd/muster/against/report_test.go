@@ -100,7 +100,7 @@ func TestTheDecidingCommandsCoverEveryOpenCase(t *testing.T) {
 	require.FileExists(t, filepath.Join(s.folder, "also-seed41.json"))
 
 	s = stage(t)
-	s.Seed, s.maxCases = new(uint64(40)), 5
+	s.Seed, s.maxCases, s.isSearch = new(uint64(40)), 5, true
 	_, text = s.result(t)
 	require.Contains(t, text, " muster explore --seed 40 --runs 5 --against main --for 10m\n")
 }
@@ -187,6 +187,7 @@ func TestAComparisonNamesThePromisesThatNoRunHasJudged(t *testing.T) {
 	etcd, err := source.Spec{Registry: "etcd@3.6.16"}.Resolve()
 	require.NoError(t, err)
 	s.builds.changed.Resolved = etcd
+	s.isSearch = true
 	judged := slices.DeleteFunc(slices.Clone(checker.Properties), func(p verdict.Property) bool {
 		return p == verdict.Pushed || p == verdict.Services // etcd does not promise the second
 	})

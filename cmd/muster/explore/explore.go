@@ -32,6 +32,8 @@ import (
 // Search holds the options of muster explore.
 type Search struct {
 	Spec source.Spec
+	// Families, if not empty, names those whose trials are the only new cases.
+	Families []string
 	// Ignored names the properties that are not judged.
 	Ignored []string
 	// Seed seeds the search. If it is nil, it is 1, or random in a search that shares its corpus.
@@ -126,6 +128,7 @@ func (s Search) options(d system.Description) (explore.Options, error) {
 	if err != nil {
 		return explore.Options{}, err
 	}
+	space.Only = s.Families
 	options := explore.Options{Space: space, Seed: s.seed(), Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
 	if err := s.Spec.Check(source.Search); err != nil {
 		return options, err
@@ -158,6 +161,7 @@ func (s Search) folder() string {
 // name returns the name of the search. Searches with one name draw from the same cases.
 func (s Search) name() string {
 	words := []string{"explore", runs.Word(s.Spec.Finding), s.Spec.Slug()}
+	words = append(words, slices.Compact(slices.Sorted(slices.Values(s.Families)))...)
 	if s.Spec.KnownTriggers {
 		words = append(words, "known-triggers")
 	}

@@ -174,7 +174,9 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 		r.violated[v.Property] = r.violated[v.Property] || v.Outcome == verdict.Violated
 	}
 	title := fmt.Sprintf("Run %d of the search", finding.Run)
-	if finding.Special != "" && !r.Spec.Applications.Any() && !r.bug.IsBug() {
+	if finding.Trial {
+		title += " (from " + finding.Special + ")"
+	} else if finding.Special != "" && !r.Spec.Applications.Any() && !r.bug.IsBug() {
 		title += fmt.Sprintf(" (a %s case)", finding.Special)
 	}
 	if nodes := saved.Nodes(); nodes != "" {

@@ -166,6 +166,16 @@ func (l locator) near(all []*declaration, changed map[*coverage.Block]bool) map[
 	return near
 }
 
+// Edited reports whether a line of the new build is in a changed function. The file is named as in stack traces. A
+// block that names a changed constant, or has a changed function inlined, counts too.
+func (t Targets) Edited(file string, number int) bool {
+	inBlock := func(b *coverage.Block) bool { return b.File == file && b.Begin.Line <= number && number <= b.End.Line }
+	inDeclaration := func(l target) bool {
+		return l.in.file == file && l.in.lines[0].number <= number && number <= l.in.lines[len(l.in.lines)-1].number
+	}
+	return slices.ContainsFunc(t.Changed, inBlock) || slices.ContainsFunc(t.lines, inDeclaration)
+}
+
 // Lines returns the number of changed lines that are measured.
 func (t Targets) Lines() int { return len(t.lines) }
 

@@ -134,11 +134,7 @@ func WithMovedLines(
 	plan := record.Plan(ctx, s.Programs.Built())
 	scenario.Plan = slices.Clone(scenario.Plan)
 	for i := range scenario.Plan {
-		fault := &scenario.Plan[i].Fault
-		plan.Aim(fault)
-		if call, function, stack := fault.CallSite(); stack != "" { // it is a hash of lines
-			fault.Call = call + " in " + function
-		}
+		plan.Aim(&scenario.Plan[i].Fault)
 	}
-	return scenario
+	return scenario.WithoutStacks()
 }

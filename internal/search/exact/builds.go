@@ -79,10 +79,10 @@ func (b *Builds) WithoutDefects(s scenarios.Scenario) scenarios.Scenario {
 	return s
 }
 
-// A doubtful answer must recur in all controls. A race that either side wins half of the time passes one with a
+// A doubtful answer must recur in all Controls. A race that either side wins half of the time passes one with a
 // probability of 1/4. Only the first finalists that pass the first control continue, so chance passes all of them in at
 // most 1 of 64 pairs, however many answers differ.
-const controls, finalists = 5, 4
+const Controls, finalists = 5, 4
 
 // Confirm repeats a Doubtful pair with other network latencies, from when the machines first differed. If an answer
 // differs in the same way each time, the result is Different and has only such answers. Otherwise it is unchanged. The
@@ -107,7 +107,7 @@ func (b *Builds) ConfirmEach(ctx context.Context, onBase, s scenarios.Scenario, 
 // confirm is Confirm with a function that returns the differing answers of a control, at least until a time.
 func confirm(p Pair, repeat func(control uint64, until time.Duration) ([]difference.Answer, error)) (Pair, error) {
 	recurring := slices.Clone(p.Answers)
-	for control := uint64(1); control <= controls && len(recurring) > 0; control++ {
+	for control := uint64(1); control <= Controls && len(recurring) > 0; control++ {
 		again, err := repeat(control, recurring[len(recurring)-1].At)
 		if err != nil {
 			return p, err

@@ -44,6 +44,8 @@ type Space struct {
 	Ignored []verdict.Property
 	// Preempting says which cases have preemption. An OwnCase has none unless its Draw lists that kind.
 	Preempting scenarios.Preempting
+	// Only, if not empty, names the families whose trials are the only new cases.
+	Only []string
 	// described is the system of SpaceOf, or nil.
 	described *system.Description
 	// lacks lists the optional flags and the offers that the node does not have. Open detects them.
@@ -208,6 +210,8 @@ type Case struct {
 	// Special names the kind of special case, or the family, that this is or is varied from. It is empty for an
 	// ordinary case.
 	Special string `json:"special,omitempty"`
+	// Trial is set if Special names a family.
+	Trial bool `json:"trial,omitempty"`
 	// Allowed says when faults may occur and of which kinds, for a case of a store. It is nil for other cases.
 	Allowed *scenarios.Draw `json:"hunt,omitempty"`
 	// Aim describes which fault was aimed at which moment, and Target is that moment's label. Both are empty if no
@@ -370,12 +374,14 @@ func (s Space) ignore(c *Case) {
 	}
 }
 
+const drawnClaim = "The registry keeps its promises under these faults, and recovers from them."
+
 // newCase returns a case with short faults and without any usage.
 func newCase(random *rand.Rand) Case {
 	until := faultsFrom + seconds(random, 6, shortFaults)
 	c := Case{Seed: 1 + random.Uint64N(999_999), Until: until, Scenario: scenarios.Scenario{
 		Name:     facts.SearchedScenario,
-		Claim:    "The registry keeps its promises under these faults, and recovers from them.",
+		Claim:    drawnClaim,
 		Source:   "Drawn by muster explore.",
 		Profiles: []scenarios.Profile{scenarios.Nacos2},
 		Cluster:  scenarios.Nodes(3),
@@ -567,7 +573,8 @@ func (c *Case) cost() float64 {
 		return nodes * (c.Scenario.Lasts.Seconds() + 7*fuzzSequences)
 	}
 	idle := nodes * (1 + services/load.ObserveInterval.Seconds())
-	return idle*c.Scenario.Lasts.Seconds() + c.rate()*(load.Stop-load.WarmUp-load.Variety.QuietFor).Seconds()*nodes/2
+	busy := cmp.Or(load.Stop, c.Scenario.Lasts) - load.WarmUp - load.Variety.QuietFor
+	return idle*c.Scenario.Lasts.Seconds() + c.rate()*busy.Seconds()*nodes/2
 }
 
 // replaces reports whether a case is preferred to another for its cost. Single nodes and stores would crowd out the

@@ -1,12 +1,13 @@
 // Package explore searches for runs in which a registry breaks a guarantee.
 //
-// It plans and runs the rounds of package search, for scenarios (schedule.go, guide.go, run.go). A round runs a new
-// case or varies one from the corpus. A new case has a drawn load (case.go, usage.go, choices.go, store.go), drawn
-// settings (settings.go), and faults (plan.go, background.go, preemption.go) that are chosen for what they have not
-// tried (worth.go). Some cases are tours (tour.go) or otherwise special (special.go), and none has the trigger of a
-// known bug (avoid.go). A variation replays a case up to a moment, forks the world, and injects a fault there
-// (aims.go). A case enters the corpus if its run reached a new feature (features.go, coverage.go, corpus.go). Features
-// decide what is repeated and shared, and when a search ends, but not what it draws or varies.
+// It plans and runs the rounds of package search, for scenarios (schedule.go, guide.go, run.go). A round runs a trial
+// of the catalog's families (trials.go), draws a new case, or varies one from the corpus. A drawn case has a load
+// (case.go, usage.go, choices.go, store.go), settings (settings.go), and faults (plan.go, background.go, preemption.go)
+// that are chosen for what they have not tried (worth.go). Some have clients that no family has (special.go,
+// store_special.go), and none has the trigger of a known bug (avoid.go). A variation replays a case up to a moment,
+// forks the world, and injects a fault there (aims.go). A case enters the corpus if its run reached a new feature
+// (features.go, coverage.go, corpus.go). Features decide what is repeated and shared, and when a search ends, but not
+// what it draws or varies.
 //
 // A case is an ordinary scenario and a seed. It needs no triggers: runs repeat exactly, so the time of an event in one
 // run is its time in every run with the same beginning.
@@ -17,9 +18,8 @@
 //   - Drawn settings raise bounds and never tighten them, so short timers do not shorten a run.
 //   - The intervals at which muster's node checks heartbeats and idle connections are not drawn. Nor is the number of
 //     concurrent health checks, which no case reaches. A node's file of members is always readable and complete.
-//   - Faults are aimed only at the call sites that persistent writes and their recovery reach, and not at those of a
-//     node's first start.
-//   - Upgrades and failing resolvers occur only in the catalog. Only the cases of a store have bit rot.
+//   - Only trials have faults at call sites and messages, so a drawn load never meets one.
+//   - Upgrades, bridges, rings and failing resolvers occur only in the catalog. Only stores have bit rot.
 //   - Nodes are preempted, but clients are not. A store's clients do not act in lockstep.
 //   - A node that has just resumed need not answer. A program that hangs in its shutdown is killed at its restart, and
 //     only the trace shows that.

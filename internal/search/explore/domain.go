@@ -14,10 +14,13 @@ import (
 type domain struct{}
 
 func (domain) Summarize(e Entry) search.Summary[Case] {
-	return search.Summary[Case]{
-		Case: e.Case, Features: e.Features, Traits: traitsOf(e.Case), Failed: e.Failure != nil,
-		Variable: len(e.Moments) > 0, Imported: e.Taken,
+	s := search.Summary[Case]{
+		Case: e.Case, Features: e.Features, Failed: e.Failure != nil, Variable: len(e.Moments) > 0, Imported: e.Taken,
 	}
+	if !e.Trial { // trials are many, and would make their kinds of faults look well tried under every load
+		s.Traits = traitsOf(e.Case)
+	}
+	return s
 }
 
 // SameFailure compares two failures by their causes if both have one, and otherwise by their text.
@@ -64,13 +67,15 @@ func (c *Case) validate() error {
 		}
 	}
 	latest := c.startup() + c.stretched(10*time.Minute)
+	isOverEarly := c.Until <= c.from() && !c.Trial // a trial may hit the first start
+	stops := s.Load.Stop > s.Load.WarmUp || c.Trial
 	switch {
-	case c.Until <= c.from() || c.Until >= min(s.Lasts, latest):
+	case isOverEarly || c.Until >= min(s.Lasts, latest):
 		return fmt.Errorf("faults end at %v, but must end after %v, within the run and before %v",
 			c.Until, c.from(), latest)
 	case s.Cluster.Nodes < 1 || s.Cluster.Nodes > maxNodes:
 		return fmt.Errorf("nodes must be 1 to %d, got %d", maxNodes, s.Cluster.Nodes)
-	case s.Load.ObserveInterval <= 0 && !c.Fuzz || s.Load.Stop <= s.Load.WarmUp:
+	case s.Load.ObserveInterval <= 0 && !c.Fuzz, !stops:
 		return errors.New("the load must have observers and a stop time")
 	}
 	return s.Validate()

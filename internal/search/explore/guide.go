@@ -14,6 +14,8 @@ type round struct {
 	trunk Case
 	// branches are in the order in which they leave the trunk. Without any, the trunk itself is run.
 	branches []branch
+	// trial, if not nil, is the number of a trial that runs in place of the trunk, if it exists.
+	trial *int
 	// known is what the corpus had reached when the round was planned.
 	known Coverage
 }
@@ -45,6 +47,9 @@ func (s *Search) next(number int, random *rand.Rand) round {
 		if stored, valid := space.drawStore(random); valid {
 			c = s.planner(stored, random).finish(stored.from())
 		}
+	}
+	if t.kind == trialRound {
+		return round{trunk: c, trial: &t.number}
 	}
 	if t.kind == raceRound && c.allows(run.KindPreempt) {
 		return round{trunk: s.race(c, random)}

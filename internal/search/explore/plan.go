@@ -101,7 +101,10 @@ func (p *planner) finish(from time.Duration) Case {
 // or false if the two cannot share their beginning.
 func (p *planner) branch(parent Case, leaves, from time.Duration) (branch, bool) {
 	c := p.finish(from)
-	return branch{c, leaves + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario)
+	if c.Trial {
+		c.allowAnyFaults()
+	}
+	return branch{c, leaves + 1}, scenarios.SameBeginning(parent.Scenario, c.Scenario) && c.validate() == nil
 }
 
 // classOf is like scenarios.ClassOf, but also counts bridges and rings as cuts. No swarm selects them.

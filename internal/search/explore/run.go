@@ -6,7 +6,6 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"strings"
 
 	"muster/checker"
 	"muster/checker/knownfile"
@@ -33,6 +32,13 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if r.trial != nil {
+		if c, exists, err := s.trials.numbered(ctx, *r.trial); err != nil {
+			return nil, err
+		} else if exists {
+			r.trunk = c
+		}
+	}
 	witness := runner.WitnessOf(ctx)
 	folder := witness.Folder()
 	trunk, err := s.begin(ctx, r.trunk, folder)
@@ -41,8 +47,10 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	}
 	if len(r.branches) == 0 {
 		entry, err := s.conclude(ctx, trunk, folder, r.trunk, r.known)
-		if wider := r.trunk.withoutStacks(); err == nil && entry.missed && entry.Failure == nil &&
-			!reflect.DeepEqual(wider, r.trunk) { // the case is from another build, whose lines have moved
+		wider := r.trunk
+		wider.Scenario = wider.Scenario.WithoutStacks()
+		isWider := !reflect.DeepEqual(wider, r.trunk)
+		if err == nil && entry.missed && entry.Failure == nil && isWider { // the lines of an earlier build have moved
 			return s.run(ctx, round{trunk: wider, known: r.known})
 		}
 		return []Entry{entry}, err
@@ -113,7 +121,7 @@ func (s *Search) conclude(
 func entryOf(
 	running *scenarios.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
 ) (Entry, error) {
-	entry := Entry{Case: c, Known: knownfile.Count(result.Verdicts), missed: c.missedCall(in.Plan)}
+	entry := Entry{Case: c, Known: knownfile.Count(result.Verdicts), missed: c.Scenario.MissedCall(in.Plan)}
 	entry.Coverage = coverageOf(running).without(known)
 	entry.Assertions.Add(in.Assertions...)
 	switch v, judged := result.Verdict(verdict.Running); result.Run.Ending().Kind {
@@ -178,24 +186,4 @@ func failureOf(v verdict.Verdict, made run.Run) *Failure {
 		Property: v.Property, Cause: signature.Of(v).Kind, Wording: signature.OfText(v).Kind, Reason: v.Reason,
 		Incident: signature.Of(v).Incident, TraceHash: made.TraceHash,
 	}
-}
-
-// missedCall reports whether an aimed fault of the case never met its call in a run.
-func (c *Case) missedCall(ran run.Plan) bool {
-	for i, step := range c.Scenario.Plan {
-		if step.Fault.Call != "" && !step.Fault.Optional && i < len(ran.Injections) && !ran.Injections[i].HadEffect {
-			return true
-		}
-	}
-	return false
-}
-
-// withoutStacks returns the case with faults that match any call in the functions of their sites.
-func (c *Case) withoutStacks() Case {
-	wider := *c
-	wider.Scenario.Plan = slices.Clone(c.Scenario.Plan)
-	for i, step := range c.Scenario.Plan {
-		wider.Scenario.Plan[i].Fault.Call, _, _ = strings.Cut(step.Fault.Call, "@")
-	}
-	return wider
 }

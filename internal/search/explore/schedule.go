@@ -68,6 +68,9 @@ var racesCycle = []turn{
 	{kind: raceRound, inStore: true},
 }
 
+// familyCycle replaces usualCycle in a search that starts only from some families.
+var familyCycle = []turn{{kind: trialRound}, {kind: trialRound}, {kind: trialRound}, {kind: momentsRound}}
+
 // calmCycles are the cycles that keep their calmRound. Such rounds find few bugs, so most come late.
 var calmCycles = []int{0, 7, 11, 15, 23, 31}
 
@@ -76,6 +79,8 @@ func (s *Search) turnOf(round int) turn {
 	cycle := usualCycle
 	if s.options.Space.Preempting == scenarios.PreemptAll {
 		cycle = racesCycle
+	} else if len(s.options.Space.Only) > 0 {
+		cycle = familyCycle
 	}
 	t := cycle[round%len(cycle)]
 	for position, other := range cycle {
@@ -96,6 +101,8 @@ func (s *Search) takes(t turn) bool {
 		return s.options.Space.Preempting != scenarios.PreemptNone
 	case calmRound:
 		return slices.Contains(calmCycles, t.number)
+	case trialRound:
+		return s.trials != nil
 	case specialRound:
 		return s.hasSpecials()
 	}

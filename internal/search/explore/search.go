@@ -8,8 +8,11 @@ import (
 	"slices"
 
 	"muster/checker/verdict"
+	"muster/internal/runner"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
+	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/source"
 	"muster/internal/search"
 	"muster/model"
 	"muster/model/run"
@@ -36,6 +39,8 @@ type Search struct {
 	programs *simulated.Programs
 	options  Options
 	corpus   *corpus
+	// trials is nil if the search has none.
+	trials *trials
 	// roles, if not nil, are the targets of faults. Otherwise the corpus decides them.
 	roles []scenarios.Role
 }
@@ -61,6 +66,13 @@ func Open(ctx context.Context, folder string, programs *simulated.Programs, opti
 		return nil, fmt.Errorf("the node does not know the flag %s, which %s needs", profileFlag, scenarios.Nacos1)
 	}
 	s := &Search{programs: programs, options: options, corpus: newCorpus()}
+	if families := options.Space.Families(); len(families) > 0 && !options.Unguided {
+		resolved := source.Resolved{Spec: source.Spec{Known: options.Known}, Description: options.Space.system()}
+		s.trials = &trials{
+			runner: runner.Runner{System: open.Simulated(resolved, programs), Jobs: options.Jobs},
+			space:  options.Space, seed: options.Seed, families: families, passes: map[string][][]Case{},
+		}
+	}
 	// With other known failures, the stored results are as outdated as those of another build.
 	if err := s.corpus.Open(folder, build+probesID(programs.Node().Probes())+options.Known.Hash()); err != nil {
 		return nil, err
@@ -97,7 +109,7 @@ func (s Space) Validate() error {
 	if s.Protocol == model.GRPC && s.Profile == scenarios.Nacos1 {
 		return fmt.Errorf("the profile %s does not support %s; use %s", s.Profile, s.Protocol, model.HTTP)
 	}
-	return nil
+	return s.checkOnly()
 }
 
 // lacking returns the optional flags that the node refuses, and the offers that it does not have.
