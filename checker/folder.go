@@ -212,7 +212,7 @@ func readLogs(folder run.Folder, r run.Run) (logs map[string][]run.LogLine, err 
 }
 
 // JudgeFolder judges a run by the bounds, tolerances and expectations in its folder, and writes verdicts.json and
-// figures.json there. It can be repeated at any time.
+// figures.json there. It can be repeated at any time. If ctx ends first, it writes nothing.
 func JudgeFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, measure.Figures, error) {
 	in, expected, err := readInput(folder, folder.Intact, records.ReadShared)
 	if err != nil {
@@ -232,11 +232,21 @@ func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, 
 	return verdicts, in, err
 }
 
-// judgeAndWrite judges an input, and writes the verdicts and figures into its folder.
+// judgeAndWrite judges an input, and writes the verdicts and figures into its folder. If ctx ends first, it returns at
+// once and writes nothing.
 func judgeAndWrite(
 	ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome,
 ) ([]verdict.Verdict, measure.Figures, error) {
-	j := derive(ctx, in, expected)
+	derived := make(chan Judged, 1)
+	go func() { derived <- derive(ctx, in, expected) }() // most checkers do not watch ctx
+	var j Judged
+	select {
+	case j = <-derived:
+	case <-ctx.Done():
+	}
+	if ctx.Err() != nil { // a search that was cut short has left its property undecided
+		return nil, measure.Figures{}, fmt.Errorf("judging %s was interrupted: %w", in.Folder, ctx.Err())
+	}
 	if err := WriteStory(in.Folder, j.Story, j.Verdicts); err != nil {
 		return nil, measure.Figures{}, err
 	}

@@ -16,9 +16,9 @@ type Record struct {
 	// Actions excludes failed operations, which had no effect.
 	Actions []Action
 	// Views excludes unanswered and filtered lists.
-	Views []View
+	Views []*View
 	// Selections are the answered lists that had a filter.
-	Selections []View
+	Selections []*View
 }
 
 // AcknowledgedWrites counts the acknowledged actions other than heartbeats.
@@ -32,11 +32,11 @@ func (r Record) AcknowledgedWrites() (n int) {
 }
 
 // Observed returns the observers' views.
-func (r Record) Observed() []View {
-	observed := make([]View, 0, len(r.Views))
-	for i := range r.Views {
-		if r.Views[i].Call == model.Observe {
-			observed = append(observed, r.Views[i])
+func (r Record) Observed() []*View {
+	observed := make([]*View, 0, len(r.Views))
+	for _, v := range r.Views {
+		if v.Call == model.Observe {
+			observed = append(observed, v)
 		}
 	}
 	return observed

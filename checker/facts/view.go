@@ -10,7 +10,7 @@ import (
 	"muster/model"
 )
 
-// View is one answered list of a service.
+// View is one answered list of a service. Those of a run are shared by pointer, so a checker changes only a copy.
 type View struct {
 	Service  model.Service
 	Client   string
@@ -134,13 +134,13 @@ func Showing(v View, key model.InstanceKey) string {
 const ApplyGrace = time.Second
 
 // SortByRequest sorts views by the time of their requests.
-func SortByRequest(views []View) {
-	slices.SortStableFunc(views, func(a, b View) int { return cmp.Compare(a.Asked, b.Asked) })
+func SortByRequest(views []*View) {
+	slices.SortStableFunc(views, func(a, b *View) int { return cmp.Compare(a.Asked, b.Asked) })
 }
 
 // ByNode groups views by node, and returns the sorted nodes.
-func ByNode(views []View) (map[string][]View, []string) {
-	return Grouped(views, func(v View) string { return v.Node }, strings.Compare)
+func ByNode(views []*View) (map[string][]*View, []string) {
+	return Grouped(views, func(v *View) string { return v.Node }, strings.Compare)
 }
 
 // Stretch is a period in which a node was observed to list an instance unchanged.
@@ -154,10 +154,9 @@ type Stretch struct {
 
 // StretchesOf merges consecutive views of a node that show the same. They must be in the order of their requests. A
 // stretch runs from the first view's answer to the last view's request.
-func StretchesOf(views []View, shown func(*View) string) []Stretch {
+func StretchesOf(views []*View, shown func(*View) string) []Stretch {
 	var all []Stretch
-	for i := range views {
-		v := &views[i]
+	for _, v := range views {
 		shows := shown(v)
 		allHealthy := v.listsOnlyHealthy()
 		if n := len(all); n > 0 && all[n-1].Shows == shows && !v.Resumes {
@@ -176,6 +175,6 @@ type Place struct {
 }
 
 // ByService groups views by service.
-func ByService(views []View) (map[model.Service][]View, []model.Service) {
-	return Grouped(views, func(v View) model.Service { return v.Service }, model.Service.Compare)
+func ByService(views []*View) (map[model.Service][]*View, []model.Service) {
+	return Grouped(views, func(v *View) model.Service { return v.Service }, model.Service.Compare)
 }

@@ -57,11 +57,8 @@ type index struct {
 func (in Input) Indexed() Input {
 	x := &index{
 		end:      cmp.Or(in.Run.Lasted, in.History.Header.End),
-		scenario: scenarioOf(in.Run), tolerances: TolerancesOf(in.Run), derived: map[any]any{},
-		traits: *cmp.Or(in.Run.Traits, &run.Traits{}), declared: in.Bounds,
+		scenario: scenarioOf(in.Run), traits: *cmp.Or(in.Run.Traits, &run.Traits{}), declared: in.Bounds,
 	}
-	isWithheld := func(name verdict.Tolerance) bool { return slices.Contains(in.Withheld, name) }
-	x.tolerances = slices.DeleteFunc(x.tolerances, isWithheld)
 	for i := range in.History.Records {
 		x.end = max(x.end, in.History.Records[i].T)
 	}
@@ -83,18 +80,31 @@ func (in Input) Indexed() Input {
 	x.effects, x.routine = effectsOf(x.operations, x.traits)
 	x.ephemeral, x.persistent = recordOf(x.effects, true), recordOf(x.effects, false)
 	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
-	in.index = x
+	return in.withIndex(*x)
+}
+
+// Without returns the input without some more of its tolerances. It shares what the clients did and saw, and nothing
+// that checkers have derived from that.
+func (in Input) Without(names ...verdict.Tolerance) Input {
+	in.Withheld = slices.Concat(in.Withheld, names)
+	x := *in.index
+	x.ephemeral.Views = slices.Clone(x.ephemeral.Views) // the groups decide which of them follow a gap
+	x.persistent.Views = slices.Clone(x.persistent.Views)
+	return in.withIndex(x)
+}
+
+// withIndex returns the input with the operations and lists of an index, and with its own tolerances and bounds.
+func (in Input) withIndex(x index) Input {
+	isWithheld := func(name verdict.Tolerance) bool { return slices.Contains(in.Withheld, name) }
+	x.tolerances = slices.DeleteFunc(TolerancesOf(in.Run), isWithheld)
+	x.moved = nil
+	x.derived = map[any]any{}
+	in.index = &x
+	in.Bounds = x.declared
 	in.Bounds = boundsOf(in)
 	in.Bounds = in.withGrantedLease()
 	in.moveBounds()
 	return in
-}
-
-// Without returns the input with an index of its own, and without some more of its tolerances.
-func (in Input) Without(names ...verdict.Tolerance) Input {
-	in.Bounds = in.index.declared
-	in.Withheld = slices.Concat(in.Withheld, names)
-	return in.Indexed()
 }
 
 // Traits returns the traits of the system under test.
@@ -142,9 +152,9 @@ func (in Input) Tolerates(name verdict.Tolerance) bool {
 
 // Lists returns every list of ephemeral or of persistent instances that a node sent: answers, filtered or not, and
 // pushes.
-func (in Input) Lists(ephemeral bool) []facts.View {
+func (in Input) Lists(ephemeral bool) []*facts.View {
 	r := in.Record(ephemeral)
-	views := append(slices.DeleteFunc(slices.Clone(r.Views), facts.View.Pushed), r.Selections...)
+	views := append(slices.DeleteFunc(slices.Clone(r.Views), (*facts.View).Pushed), r.Selections...)
 	for _, s := range in.Subscriptions() {
 		if s.Ephemeral == ephemeral {
 			views = append(views, s.Pushes...)

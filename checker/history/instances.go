@@ -51,7 +51,7 @@ func NewEntries(list, earlier []model.Instance) iter.Seq[*model.Instance] {
 }
 
 // ListedKeys returns all instances that any of the views lists, in a fixed order.
-func ListedKeys(views []facts.View) []model.InstanceKey {
+func ListedKeys(views []*facts.View) []model.InstanceKey {
 	seen := map[model.InstanceKey]bool{}
 	var before []model.Instance
 	for _, v := range views {

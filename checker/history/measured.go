@@ -45,7 +45,7 @@ func (in Input) without(omitted func(client string, s model.Service) bool) Input
 	x.subscriptions = omitting(x.subscriptions, func(s *Subscription) bool { return omitted(s.Client, s.Service) })
 	for _, r := range []*facts.Record{&x.ephemeral, &x.persistent} {
 		r.Actions = omitting(r.Actions, func(a facts.Action) bool { return omitted(a.Client, a.ID.Service) })
-		r.Views = omitting(r.Views, func(v facts.View) bool { return omitted(v.Client, v.Service) })
+		r.Views = omitting(r.Views, func(v *facts.View) bool { return omitted(v.Client, v.Service) })
 	}
 	in.Events = omitting(in.Events, func(e run.NodeEvent) bool {
 		return e.Name == run.EventInstanceExpired && omitted("", model.Service{Name: e.Text("service")})

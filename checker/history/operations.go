@@ -15,16 +15,16 @@ func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
 	selected := slices.DeleteFunc(slices.Clone(operations), func(o *model.Operation) bool {
 		return o.Invoked.Ephemeral != ephemeral
 	})
-	r := facts.Record{Views: make([]facts.View, 0, len(selected))}
+	r := facts.Record{Views: make([]*facts.View, 0, len(selected))}
 	for _, o := range selected {
 		switch o.Invoked.Call {
 		case model.Query, model.Observe:
 			if o.Completed.Phase == model.OK {
-				r.Views = append(r.Views, ViewOf(o))
+				r.Views = append(r.Views, new(ViewOf(o)))
 			}
 		case model.Select:
 			if o.Completed.Phase == model.OK {
-				r.Selections = append(r.Selections, ViewOf(o))
+				r.Selections = append(r.Selections, new(ViewOf(o)))
 			}
 		case model.Register, model.Deregister, model.Update, model.Heartbeat:
 			if o.Completed.Phase != model.Fail && o.Invoked.Instance != nil {

@@ -32,7 +32,7 @@ type Subscription struct {
 	// pauses are the periods in which the client was paused, in order.
 	pauses []facts.Span
 	// Pushes are in the order of arrival. Each is the subscriber's list until the next.
-	Pushes []facts.View
+	Pushes []*facts.View
 }
 
 // Until returns when the push with an index stopped being the subscriber's list.
@@ -117,7 +117,7 @@ func (s *Subscription) addPush(r *model.Record, watches bool) {
 	if !s.Polls || watches {
 		push.Sender = r.Node
 	}
-	s.Pushes = append(s.Pushes, push.Summarized())
+	s.Pushes = append(s.Pushes, new(push.Summarized()))
 }
 
 // withRestarts makes the load's subscribers subscribe again after each restart and its warm-up, which they do not
@@ -157,8 +157,8 @@ func withRestarts(all []*Subscription, x *index, end time.Duration) []*Subscript
 
 // subscriberViews samples the list of each sampled subscriber while it is there, periodically and just before each
 // push. The subscriber takes the place of a node, so a lost push counts like a stale node.
-func subscriberViews(subscriptions []*Subscription) []facts.View {
-	var views []facts.View
+func subscriberViews(subscriptions []*Subscription) []*facts.View {
+	var views []*facts.View
 	wasAbsent := map[facts.Place]bool{}
 	for _, s := range subscriptions {
 		if !s.Sampled() {
@@ -185,13 +185,13 @@ func (s *Subscription) isAbsentFrom(moment time.Duration) bool {
 }
 
 // appendSamples appends at least one view of a push that was held for a period.
-func appendSamples(views []facts.View, push facts.View, held facts.Span) []facts.View {
+func appendSamples(views []*facts.View, push *facts.View, held facts.Span) []*facts.View {
 	look := func(at time.Duration) {
-		v := push
+		v := *push
 		v.Asked = at
 		v.Answered = at
 		v.Sampled = at > push.Answered
-		views = append(views, v)
+		views = append(views, &v)
 	}
 	step := max(sampleEvery, held.Length()/maxSamples)
 	for left := held.Length(); left > 0; left -= step {

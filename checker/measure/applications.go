@@ -169,7 +169,7 @@ func (a applicationRecord) listOf(r model.Record, holder string, at time.Duratio
 
 // samplesOf returns what a consumer held during one life. One that shows no list in time holds an empty one, unless a
 // Go test may not have asked for it. Such a test records each response, so a response counts only for its moment.
-func (a applicationRecord) samplesOf(name string, l life, end time.Duration) (views []facts.View) {
+func (a applicationRecord) samplesOf(name string, l life, end time.Duration) (views []*facts.View) {
 	lists := l.lists
 	if l.due < min(l.ready, l.To) && !a.isGoTest {
 		lists = slices.Insert(slices.Clone(lists), 0, model.Record{T: l.due, Client: name, Service: a.service})
@@ -184,7 +184,7 @@ func (a applicationRecord) samplesOf(name string, l life, end time.Duration) (vi
 		}
 		const maxSamples = 10_000 // absurd times must not fill the memory
 		for at := r.T; at == r.T || at < until; at += max(sampleEvery, (until-r.T)/maxSamples) {
-			views = append(views, a.listOf(r, name, at))
+			views = append(views, new(a.listOf(r, name, at)))
 		}
 	}
 	return views
@@ -202,9 +202,9 @@ func followApplications(all *facts.Lists, in history.Input) {
 func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
 	given := in.Scenario().Applications
 	startsWithin := cmp.Or(given.StartsWithin, model.DefaultStartsWithin)
-	var views []facts.View
+	var views []*facts.View
 	for _, r := range a.polls {
-		views = append(views, a.listOf(r, r.Node, r.T))
+		views = append(views, new(a.listOf(r, r.Node, r.T)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.consumers)) {
 		lives := endingBy(a.consumers[name], in.End())

@@ -70,7 +70,7 @@ func gapsOf(actions []facts.Action, t reach.Times, bounds history.Bounds) (all [
 }
 
 // seen returns when the views of one node first showed an instance as unhealthy and as removed; 0 if they did not.
-func (s gap) seen(views []facts.View, key model.InstanceKey) (unhealthy, removed time.Duration) {
+func (s gap) seen(views []*facts.View, key model.InstanceKey) (unhealthy, removed time.Duration) {
 	had := false
 	for _, v := range views[sort.Search(len(views), func(i int) bool { return views[i].Asked >= s.From }):] {
 		if v.Answered >= s.To {

@@ -140,7 +140,7 @@ func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
 	if why := withLiveInstances(in, i); why.Exists() {
 		return why
 	}
-	if i.AtSubscribers == nil && !slices.ContainsFunc(in.Record(true).Views, facts.View.Received) {
+	if i.AtSubscribers == nil && !slices.ContainsFunc(in.Record(true).Views, (*facts.View).Received) {
 		return conclude.Doubtf(verdict.CauseUnobserved,
 			"no client looked up or subscribed to an ephemeral service; to decide it, set "+
 				"load.subscribers")

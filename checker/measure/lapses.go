@@ -40,10 +40,10 @@ func followLists(in history.Input) *facts.Lists {
 }
 
 // heldLists groups lists by service and holder. It omits those for which counts returns false.
-func heldLists(views []facts.View, counts func(facts.View) bool) map[model.Service]map[string][]*facts.View {
+func heldLists(views []*facts.View, counts func(facts.View) bool) map[model.Service]map[string][]*facts.View {
 	held := map[model.Service]map[string][]*facts.View{}
-	for i := range views {
-		if v := &views[i]; counts(*v) {
+	for _, v := range views {
+		if counts(*v) {
 			if held[v.Service] == nil {
 				held[v.Service] = map[string][]*facts.View{}
 			}

@@ -52,9 +52,9 @@ func firstProtected(in history.Input) (_ facts.View, found bool) {
 		if slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy }) {
 			continue
 		}
-		checks = m.ChecksOf(v, true, checks)
+		checks = m.ChecksOf(*v, true, checks)
 		if slices.ContainsFunc(checks, func(c allowed.Check) bool { return c.Entry != nil && c.States.MayProtect }) {
-			return v, true
+			return *v, true
 		}
 	}
 	return facts.View{}, false

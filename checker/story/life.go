@@ -59,9 +59,9 @@ func biographyOf(r record, ephemeral bool, e verdict.Evidence) biography {
 			b.actions = append(b.actions, a)
 		}
 	}
-	isEvidence := func(v view) bool { return e.Orders != "" && v.Client == e.Client && v.Op == e.Op }
+	isEvidence := func(v *view) bool { return e.Orders != "" && v.Client == e.Client && v.Op == e.Op }
 	if i := slices.IndexFunc(r.Views, isEvidence); i >= 0 {
-		b.list = &r.Views[i]
+		b.list = r.Views[i]
 	}
 	for i := range b.actions {
 		a := &b.actions[i]
@@ -203,7 +203,7 @@ func quoteEvidence(e verdict.Evidence) string { return citeEvidence(e) + ": " + 
 func listings(
 	in Input, r record, service model.Service, needsVersion bool, since time.Duration, shows func(view) string,
 ) []clause {
-	seen, _ := facts.ByNode(slices.DeleteFunc(slices.Clone(r.Views), func(v view) bool {
+	seen, _ := facts.ByNode(slices.DeleteFunc(slices.Clone(r.Views), func(v *view) bool {
 		return v.Service != service || v.Answered < since
 	}))
 	var all []claim.Listed
@@ -253,13 +253,13 @@ func periodsOf(stretches []facts.Stretch, written, end time.Duration) (all []cla
 }
 
 // looked summarizes a node's lists: "12 of 40 lists from n1 show it, the last at 35.500 s (operation 71 of o1)".
-func looked(node string, views []view, shows func(view) string) string {
+func looked(node string, views []*view, shows func(view) string) string {
 	count, last := 0, view{}
 	for _, v := range views {
-		if shows(v) != "" {
+		if shows(*v) != "" {
 			count++
 			if v.Answered > last.Answered {
-				last = v
+				last = *v
 			}
 		}
 	}

@@ -85,7 +85,7 @@ func notifyTermination(ending []os.Signal) <-chan os.Signal {
 	return signals
 }
 
-// awaitDeadline calls quit shutdownLimit after a signal. Compiling, judging and reading do not watch for cancellation.
+// awaitDeadline calls quit shutdownLimit after a signal. Compiling and reading do not watch for cancellation.
 func awaitDeadline(signals <-chan os.Signal, stderr io.Writer, quit func(int)) {
 	<-signals
 	time.Sleep(shutdownLimit)

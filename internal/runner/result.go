@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os/exec"
 	"syscall"
+	"time"
 
 	"muster/checker"
 	"muster/checker/exit"
@@ -47,15 +48,30 @@ func (r Result) Verdict(property verdict.Property) (verdict.Verdict, bool) {
 }
 
 // Judge judges the run in a job's folder, and writes the verdicts and figures there. ended is the error with which the
-// run ended. A complete run is judged even if ctx has ended since.
+// run ended. A complete run is judged even if ctx has ended since, unless that takes longer than judgingGrace.
 func Judge(ctx context.Context, j scenarios.Job, ended error) Result {
 	result, judgeable := read(ctx, j, ended)
 	if judgeable {
+		ctx, cancel := withGrace(ctx)
+		defer cancel()
 		var err error
-		result.Verdicts, _, err = checker.JudgeFolder(context.WithoutCancel(ctx), j.Folder)
+		result.Verdicts, _, err = checker.JudgeFolder(ctx, j.Folder)
 		result.Judged, result.Err = err == nil, errors.Join(result.Err, err)
 	}
 	return result
+}
+
+// judgingGrace is how long judging may continue after an interruption. That is enough for all but very large runs.
+const judgingGrace = 3 * time.Second
+
+// withGrace returns a context that ends judgingGrace after ctx.
+func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
+	graced, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(judgingGrace, cancel) })
+	return graced, func() {
+		stop()
+		cancel()
+	}
 }
 
 // judgeNew is like Judge for a run that has just ended. It sets Result.Input if the run is judged.
@@ -64,7 +80,12 @@ func judgeNew(ctx context.Context, j scenarios.Job, ended error) Result {
 	if !judgeable {
 		return result
 	}
-	verdicts, in, err := checker.JudgeNewFolder(context.WithoutCancel(ctx), j.Folder)
+	if result.Run.Stage == scenarios.StageLive { // Ctrl-C is a usual way to end a long one
+		ctx = context.WithoutCancel(ctx)
+	}
+	ctx, cancel := withGrace(ctx)
+	defer cancel()
+	verdicts, in, err := checker.JudgeNewFolder(ctx, j.Folder)
 	result.Verdicts = verdicts
 	result.Judged = err == nil
 	result.Err = errors.Join(result.Err, err)

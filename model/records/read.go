@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"os"
+	"slices"
 
 	"muster/model"
 	"muster/model/run"
@@ -32,6 +34,18 @@ func read(folder run.Folder, shareFrom int) (model.History, error) {
 // memory would go to copies of metadata that has not changed.
 const longHistory = 20_000
 
+// expectedRecords returns how many records a history should have, so that they need not be copied while it is read.
+// The size of the file limits the result, so that a damaged run.json cannot exhaust the memory.
+func expectedRecords(folder run.Folder) int {
+	const shortestRecord = 40 // bytes
+	r, _ := folder.ReadRun()  // a history may stand alone
+	info, err := os.Stat(folder.Path(folder.HistoryName()))
+	if err != nil {
+		return 0
+	}
+	return max(0, min(r.HistoryRecords, int(info.Size()/shortestRecord)))
+}
+
 // readIntact reads a history, and fails on any damage.
 func readIntact(folder run.Folder, shareFrom int) (model.History, error) {
 	file, err := folder.OpenHistory()
@@ -52,11 +66,10 @@ func readIntact(folder run.Folder, shareFrom int) (model.History, error) {
 	if shareFrom == 0 {
 		p.lastLists = map[model.Service]*parsedList{}
 	}
-	var all List[model.Record]
+	h.Records = slices.Grow(h.Records, expectedRecords(folder))
 	for {
 		line, _, _, err := lines.Next()
 		if errors.Is(err, io.EOF) {
-			h.Records = all.All()
 			return h, nil
 		}
 		if err != nil {
@@ -69,6 +82,6 @@ func readIntact(folder run.Folder, shareFrom int) (model.History, error) {
 		if listed += len(record.Instances); listed >= shareFrom && p.known == nil {
 			p.known = map[string]model.Instance{}
 		}
-		all.Add(record)
+		h.Records = append(h.Records, record)
 	}
 }

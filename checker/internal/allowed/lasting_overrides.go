@@ -35,7 +35,7 @@ func (m *Model) followOverrides(in history.Input) {
 
 // overriddenPeriods returns the periods of at least Bounds.Converge in which a calm cluster had an instance, and all
 // observers saw what only an override explains.
-func (m *Model) overriddenPeriods(i *Instance, observed []facts.View) (periods []facts.Span) {
+func (m *Model) overriddenPeriods(i *Instance, observed []*facts.View) (periods []facts.Span) {
 	isOpen := false
 	for _, v := range observed {
 		if v.Service != i.ID.Service {

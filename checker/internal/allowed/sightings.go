@@ -16,11 +16,10 @@ type sighting struct {
 }
 
 // sightingsOf returns the sightings of each instance in the observers' lists. A run begins with empty lists.
-func sightingsOf(g *reach.Groups, observed []facts.View) map[facts.InstanceID][]sighting {
+func sightingsOf(g *reach.Groups, observed []*facts.View) map[facts.InstanceID][]sighting {
 	all := map[facts.InstanceID][]sighting{}
 	previousViews := map[facts.Place]*facts.View{}
-	for n := range observed {
-		v := &observed[n]
+	for _, v := range observed {
 		node, isNode := g.Numbers[v.Node]
 		if !isNode {
 			continue

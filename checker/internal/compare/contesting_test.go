@@ -17,19 +17,19 @@ import (
 // Among many viewers, differences must find all that it finds in each pair of them alone.
 func TestManyViewersHideNoDifference(t *testing.T) {
 	const viewers, brief = 12, 3 * time.Second
-	long := func(views []facts.View) []Difference {
+	long := func(views []*facts.View) []Difference {
 		return slices.DeleteFunc(Differences(views, nil, 0, brief, history.Look),
 			func(d Difference) bool { return d.Span.Length() <= brief })
 	}
 	random, total := rand.New(rand.NewPCG(1, 2)), 0
 	for range 30 {
-		views := make([][]facts.View, viewers)
+		views := make([][]*facts.View, viewers)
 		for i := range views {
 			changes := time.Duration(8+random.IntN(3)+5*(random.IntN(12)/11)) * time.Second
 			for at := time.Duration(0); at < 20*time.Second; at += time.Second {
 				instance := model.Instance{IP: "10.1.0.1", Weight: float64(min(at/changes, 1))}
 				views[i] = append(views[i],
-					facts.View{Node: fmt.Sprint("s", i), Asked: at, Answered: at, Listed: []model.Instance{instance}})
+					&facts.View{Node: fmt.Sprint("s", i), Asked: at, Answered: at, Listed: []model.Instance{instance}})
 			}
 		}
 		want := 0
@@ -49,10 +49,10 @@ func TestRepeatedListsDoNotChangeStretches(t *testing.T) {
 	a, heavier, b := model.Instance{IP: "a"}, model.Instance{IP: "a", Weight: 2}, model.Instance{IP: "b"}
 	key, lists := a.Key(), [][]model.Instance{nil, {a}, {heavier}, {a, b}}
 	for range 500 {
-		views := make([]facts.View, 1+random.IntN(12))
+		views := make([]*facts.View, 1+random.IntN(12))
 		for i := range views {
 			asked := time.Duration(random.IntN(30))
-			views[i] = facts.View{
+			views[i] = &facts.View{
 				Node: "n1", Asked: asked, Answered: asked + time.Duration(random.IntN(3)),
 				Listed: lists[random.IntN(1+random.IntN(len(lists)))],
 			}

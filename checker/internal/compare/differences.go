@@ -67,7 +67,7 @@ func (d Difference) Evidence() verdict.Evidence {
 // excludes the spans of writes to the instance, each extended by after. It may leave out periods that are no longer
 // than brief.
 func Differences(
-	observed []facts.View, actions []facts.Action, after, brief time.Duration,
+	observed []*facts.View, actions []facts.Action, after, brief time.Duration,
 	shown func(facts.View, model.InstanceKey) string,
 ) []Difference {
 	changing := changingTimes(actions, after)
@@ -187,7 +187,7 @@ func overlapping(a, b []facts.Stretch) iter.Seq2[facts.Stretch, facts.Stretch] {
 
 // changesByNode groups views by node, in the order of their requests, and returns the sorted nodes. Of a series of
 // identical lists it keeps the first and the last, which is all that facts.StretchesOf needs.
-func changesByNode(views []facts.View) (map[string][]facts.View, []string) {
+func changesByNode(views []*facts.View) (map[string][]*facts.View, []string) {
 	ofNode, names := facts.ByNode(views)
 	for node, all := range ofNode {
 		facts.SortByRequest(all)

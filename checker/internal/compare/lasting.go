@@ -41,7 +41,7 @@ func withoutUnpolled(in history.Input, all []Difference) []Difference {
 		}
 		between := facts.Span{From: writes[next-1].From, To: writes[next].To}
 		polled := func(viewer string) bool {
-			return slices.ContainsFunc(ofService[d.ID.Service], func(v facts.View) bool {
+			return slices.ContainsFunc(ofService[d.ID.Service], func(v *facts.View) bool {
 				return v.Node == viewer && v.During().Overlaps(between)
 			})
 		}
@@ -107,7 +107,7 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 
 // ConvergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
 // observed must start at the end of that fault.
-func ConvergedAt(in history.Input, observed []facts.View, t reach.Times) time.Duration {
+func ConvergedAt(in history.Input, observed []*facts.View, t reach.Times) time.Duration {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) time.Duration {
 		at := t.HealedAt
@@ -124,7 +124,7 @@ func ConvergedAt(in history.Input, observed []facts.View, t reach.Times) time.Du
 // listed ones. That requires a viewer and a node that must agree, and are observed for longer than Bounds.Sync with no
 // write of the instance in flight. The lists of such periods count as judged. A sole survivor agrees with itself.
 func Comparable(
-	m *allowed.Model, observed []facts.View, actions []facts.Action, coverage *conclude.Counter,
+	m *allowed.Model, observed []*facts.View, actions []facts.Action, coverage *conclude.Counter,
 ) (instances, late, listed int) {
 	changing, survivors := changingTimes(actions, 0), m.NamesOf(m.Survivors())
 	ofService, services := facts.ByService(observed)

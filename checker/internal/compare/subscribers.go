@@ -41,7 +41,7 @@ type subscriberDifference struct {
 type polledInstance struct {
 	id facts.InstanceID
 	// polls are all lists of its service, and changes those around a change.
-	polls, changes map[string][]facts.View
+	polls, changes map[string][]*facts.View
 	// writing are the periods of its writes. unpolled extends each to a node's next list.
 	writing  []facts.Span
 	unpolled map[string][]facts.Span
@@ -64,7 +64,7 @@ func Subscribers(in history.Input, limit time.Duration) *SubscriberComparison {
 	}
 	for _, ephemeral := range []bool{true, false} {
 		r := in.Record(ephemeral)
-		observed, services := facts.ByService(slices.DeleteFunc(r.Observed(), facts.View.Pushed))
+		observed, services := facts.ByService(slices.DeleteFunc(r.Observed(), (*facts.View).Pushed))
 		writing := changingTimes(r.Actions, 0)
 		for _, service := range services {
 			subscriptions := slices.DeleteFunc(slices.Clone(in.Subscriptions()), func(s *history.Subscription) bool {
@@ -88,7 +88,7 @@ func (c *SubscriberComparison) Unconfirmed() int { return len(c.differed) - len(
 
 // compareService compares the subscriptions of one service with the observers' lists of it.
 func (c *SubscriberComparison) compareService(
-	subscriptions []*history.Subscription, observed []facts.View, writing map[facts.InstanceID][]facts.Span,
+	subscriptions []*history.Subscription, observed []*facts.View, writing map[facts.InstanceID][]facts.Span,
 ) {
 	changes, _ := changesByNode(observed)
 	polls, _ := facts.ByNode(observed)
@@ -158,7 +158,7 @@ func (c *SubscriberComparison) compareTerm(
 
 // unseen returns the periods from each write to the next view of one node. A second write may undo the first before
 // that view, and the other nodes do not show when this one applied either.
-func unseen(views []facts.View, writes []facts.Span) (periods []facts.Span) {
+func unseen(views []*facts.View, writes []facts.Span) (periods []facts.Span) {
 	for _, write := range writes {
 		period := facts.Span{From: write.From, To: facts.Never}
 		if next := sort.Search(len(views), func(i int) bool { return views[i].Asked > write.To }); next < len(views) {
@@ -171,7 +171,7 @@ func unseen(views []facts.View, writes []facts.Span) (periods []facts.Span) {
 
 // polledBy returns when observers had next listed each of the nodes, or never. Between two lists that agree, a state
 // can come and go without any write, as when a heartbeat is late. So a push is known to differ only from then on.
-func polledBy(views map[string][]facts.View, nodes []string, from time.Duration) time.Duration {
+func polledBy(views map[string][]*facts.View, nodes []string, from time.Duration) time.Duration {
 	by := from
 	for _, node := range nodes {
 		of := views[node]
@@ -186,7 +186,7 @@ func polledBy(views map[string][]facts.View, nodes []string, from time.Duration)
 
 // pushedAt reports whether a push arrived at a moment.
 func pushedAt(s *history.Subscription, moment time.Duration) bool {
-	_, found := slices.BinarySearchFunc(s.Pushes, moment, func(v facts.View, t time.Duration) int {
+	_, found := slices.BinarySearchFunc(s.Pushes, moment, func(v *facts.View, t time.Duration) int {
 		return cmp.Compare(v.Answered, t)
 	})
 	return found
@@ -245,7 +245,7 @@ func healthInDoubt(m *allowed.Model, s *history.Subscription) (doubts []facts.Sp
 
 // agreement returns the periods in which all nodes showed the same state of an instance.
 func agreement(
-	nodes []string, views map[string][]facts.View, key model.InstanceKey,
+	nodes []string, views map[string][]*facts.View, key model.InstanceKey,
 	shows func(facts.View, model.InstanceKey) string,
 ) (agreed []facts.Stretch) {
 	for i, node := range nodes {
@@ -276,8 +276,7 @@ func compared(s *history.Subscription,
 ) (all []Difference) {
 	held := []facts.Stretch{{Shows: noList, Span: facts.Span{From: s.Span.From, To: s.Until(-1)}}}
 	describe := describing(key, shows)
-	for i := range s.Pushes {
-		push := &s.Pushes[i]
+	for i, push := range s.Pushes {
 		if last, text := &held[len(held)-1], describe(push); last.Shows == text {
 			last.Span.To = s.Until(i)
 		} else {

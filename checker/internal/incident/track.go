@@ -46,20 +46,20 @@ func (p *phase) last() *facts.View { return p.lists[len(p.lists)-1] }
 
 // listsByViewer returns the lists that show the viewers' own states, in the order of their requests. A subscription
 // ends with the list that it then held.
-func listsByViewer(in history.Input, ephemeral bool) map[facts.Place][]facts.View {
+func listsByViewer(in history.Input, ephemeral bool) map[facts.Place][]*facts.View {
 	type key bool
-	return history.Cached(in, key(ephemeral), func(in history.Input) map[facts.Place][]facts.View {
+	return history.Cached(in, key(ephemeral), func(in history.Input) map[facts.Place][]*facts.View {
 		views := slices.Concat(in.Record(ephemeral).Views, in.Record(ephemeral).Selections)
 		for _, s := range in.Subscriptions() {
 			if s.Ephemeral == ephemeral && !s.Sampled() && len(s.Pushes) > 0 {
-				held := s.Pushes[len(s.Pushes)-1]
+				held := *s.Pushes[len(s.Pushes)-1]
 				held.Asked, held.Answered, held.Sampled = s.Span.To, s.Span.To, true
-				views = append(append(views, s.Pushes...), held)
+				views = append(append(views, s.Pushes...), &held)
 			}
 		}
 		facts.SortByRequest(views)
-		all := map[facts.Place][]facts.View{}
-		for _, v := range slices.DeleteFunc(views, facts.View.FromLeader) {
+		all := map[facts.Place][]*facts.View{}
+		for _, v := range slices.DeleteFunc(views, (*facts.View).FromLeader) {
 			at := facts.Place{Service: v.Service, Node: v.Node}
 			all[at] = append(all[at], v)
 		}
@@ -71,8 +71,8 @@ func trackOf(in history.Input, s subject) *track {
 	return history.Cached(in, s, func(in history.Input) *track {
 		t := &track{subject: s, in: in, model: allowed.Of(in), instance: allowed.Of(in).Instance(s.id, s.ephemeral)}
 		lists := listsByViewer(in, s.ephemeral)[facts.Place{Service: s.id.Service, Node: s.viewer}]
-		for n := range lists {
-			if v := &lists[n]; v.Filter.Includes(s.id.Key.Cluster) && !v.Filter.HealthyOnly {
+		for _, v := range lists {
+			if v.Filter.Includes(s.id.Key.Cluster) && !v.Filter.HealthyOnly {
 				t.add(v)
 			}
 		}

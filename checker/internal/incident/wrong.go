@@ -148,7 +148,7 @@ func (t *track) overwrittenUnseen(c *allowed.Check, until time.Duration) bool {
 	}
 	by := max(due, c.List.Answered)
 	states := t.model.Written(t.instance, written+1, by)
-	read := slices.ContainsFunc(t.in.Record(t.ephemeral).Views, func(v facts.View) bool {
+	read := slices.ContainsFunc(t.in.Record(t.ephemeral).Views, func(v *facts.View) bool {
 		return v.Linearizable() && v.Service == t.id.Service && written <= v.Asked && v.Answered <= by &&
 			states.Admit(v.Entry(t.id.Key))
 	})

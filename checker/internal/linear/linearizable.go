@@ -66,7 +66,7 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 	persistent := in.Record(false)
 	lists, writes := 0, persistent.AcknowledgedWrites()
 	for _, v := range persistent.Views {
-		if v.Call == model.Query && c.needs(v) {
+		if v.Call == model.Query && c.needs(*v) {
 			lists++
 		}
 	}
@@ -139,7 +139,7 @@ func incidentsOf(in history.Input, found []wrongList) (all []verdict.Incident) {
 	}
 	views := map[call]facts.View{}
 	for _, v := range in.Record(false).Views {
-		views[call{v.Client, v.Op}] = v
+		views[call{v.Client, v.Op}] = *v
 	}
 	for _, f := range found {
 		if v, isList := views[call{f.Client, f.Op}]; isList {

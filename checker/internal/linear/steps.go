@@ -52,7 +52,7 @@ func stepsOf(r facts.Record, service model.Service, judged func(facts.View) bool
 	var listed []model.Instance
 	var listing model.Listing // of listed
 	for _, v := range r.Views {
-		if v.Service == service && v.Call == model.Query && judged(v) {
+		if v.Service == service && v.Call == model.Query && judged(*v) {
 			if !history.SharedList(v.Listed, listed) {
 				listed = v.Listed
 				listing = model.NewListing(listed)

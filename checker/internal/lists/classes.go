@@ -149,10 +149,10 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 	}
 	var checks []allowed.Check
 	for n, v := range views {
-		checks = m.ChecksOf(v, ephemeral, checks)
+		checks = m.ChecksOf(*v, ephemeral, checks)
 		var reader *reader
 		if n < len(r.Views) {
-			reader = all.readers.next(in, v, ephemeral)
+			reader = all.readers.next(in, *v, ephemeral)
 		}
 		for number := range checks {
 			s := situationOf(&checks[number])

@@ -30,7 +30,7 @@ import (
 type dirtyReads struct {
 	in       history.Input
 	groups   *reach.Groups
-	observed map[model.Service][]facts.View
+	observed map[model.Service][]*facts.View
 	// until is the time up to which lists are judged.
 	until time.Duration
 	// shown holds the last state that each node has shown of each instance.
@@ -129,8 +129,8 @@ func (d dirtyReads) shownOnlyByMinority(c *allowed.Check, state string, sent tim
 	inMinority := func(e *reach.Epoch) bool {
 		return e.Members.Has(node) && side.Contains(e.PossiblePeers[node]) && !e.IsMajority(side)
 	}
-	shownBeyond := func(other facts.View) bool {
-		return !side.Has(g.Numbers[other.Node]) && facts.Showing(other, c.Instance.ID.Key) == state
+	shownBeyond := func(other *facts.View) bool {
+		return !side.Has(g.Numbers[other.Node]) && facts.Showing(*other, c.Instance.ID.Key) == state
 	}
 	return g.Always(period, inMinority) && !slices.ContainsFunc(d.observedIn(v.Service, sent, v.Answered), shownBeyond)
 }
@@ -163,8 +163,8 @@ func (d dirtyReads) sideOf(node int, period facts.Span) reach.NodeSet {
 func (d dirtyReads) olderInMajority(c *allowed.Check, sent time.Duration) (_ facts.View, found bool) {
 	v, i := c.List.View, c.Instance
 	later := d.observedIn(v.Service, v.Answered, d.until)
-	first := slices.IndexFunc(later, func(other facts.View) bool {
-		return other.Node != v.Node && d.groups.IsFromMajority(other) && d.groups.Horizon(other) > v.Answered
+	first := slices.IndexFunc(later, func(other *facts.View) bool {
+		return other.Node != v.Node && d.groups.IsFromMajority(*other) && d.groups.Horizon(*other) > v.Answered
 	})
 	if first < 0 || len(i.Overrides.Writes) > 0 { // an override may bring an older state back
 		return facts.View{}, false
@@ -172,12 +172,12 @@ func (d dirtyReads) olderInMajority(c *allowed.Check, sent time.Duration) (_ fac
 	other := later[first]
 	mayFollow := func(write facts.Span) bool { return write.To >= sent && write.From <= other.Answered }
 	// A list that the writes do not explain is reported or excused separately.
-	explained := c.Model.Written(i, d.groups.Horizon(other), other.Answered).Admit(other.Entry(i.ID.Key))
-	return other, explained && !slices.ContainsFunc(i.WritesOf(facts.Showing(other, i.ID.Key)), mayFollow)
+	explained := c.Model.Written(i, d.groups.Horizon(*other), other.Answered).Admit(other.Entry(i.ID.Key))
+	return *other, explained && !slices.ContainsFunc(i.WritesOf(facts.Showing(*other, i.ID.Key)), mayFollow)
 }
 
 // observedIn returns the observers' lists of a service that were requested in a period.
-func (d dirtyReads) observedIn(service model.Service, from, to time.Duration) []facts.View {
+func (d dirtyReads) observedIn(service model.Service, from, to time.Duration) []*facts.View {
 	all := d.observed[service]
 	all = all[sort.Search(len(all), func(n int) bool { return all[n].Asked >= from }):]
 	return all[:sort.Search(len(all), func(n int) bool { return all[n].Asked >= to })]

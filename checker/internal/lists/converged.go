@@ -63,7 +63,7 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 	m, ephemeral := allowed.Of(in), in.Record(true)
 	times, observed := m.Times, ephemeral.Observed()
 	instances, afterFaults, listed := compare.Comparable(m, observed, ephemeral.Actions, coverage)
-	observed = slices.DeleteFunc(observed, func(v facts.View) bool {
+	observed = slices.DeleteFunc(observed, func(v *facts.View) bool {
 		return v.Asked < min(times.HealedAt, times.SettledAt)
 	})
 	ending := cmp.Or(reach.Unobserved(in, observed, times.SettledAt), reach.Unsettled(in, times.SettledAt))

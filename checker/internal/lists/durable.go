@@ -83,8 +83,8 @@ func (a *durableAudit) checkLists(in history.Input) {
 	dirty := newDirtyReads(in)
 	var checks []allowed.Check
 	for _, v := range in.Record(false).Views {
-		checks = m.ChecksOf(v, false, checks)
-		strict, owed := horizons.Next(v, allowed.NewestShown(checks))
+		checks = m.ChecksOf(*v, false, checks)
+		strict, owed := horizons.Next(*v, allowed.NewestShown(checks))
 		a.coverage.Count(owed.At >= m.ReplicatedBefore(v.Asked))
 		for n := range checks {
 			c := &checks[n]
@@ -133,8 +133,8 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 func (a *durableAudit) checkAgreement(in history.Input) {
 	persistent := in.Record(false)
 	agreed, g := reach.TimesOf(in).AgreedAt, reach.Of(in)
-	observed := slices.DeleteFunc(persistent.Observed(), func(v facts.View) bool {
-		return v.Asked < agreed || !g.IsFromMajority(v)
+	observed := slices.DeleteFunc(persistent.Observed(), func(v *facts.View) bool {
+		return v.Asked < agreed || !g.IsFromMajority(*v)
 	})
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }

@@ -18,12 +18,15 @@ import (
 func healthDifferences(in history.Input) (all []compare.Difference) {
 	persistent, g := in.Record(false), reach.Of(in)
 	// A list that does not count interrupts what its node was seen to show.
-	var observed []facts.View
+	var observed []*facts.View
 	interrupted := map[facts.Place]bool{}
 	for _, v := range persistent.Observed() {
 		at := facts.Place{Service: v.Service, Node: v.Node}
-		v.Resumes = v.Resumes || interrupted[at]
-		interrupted[at] = !g.IsFromMajority(v) || !g.IsFromStableGroup(v)
+		if interrupted[at] {
+			v = new(*v)
+			v.Resumes = true
+		}
+		interrupted[at] = !g.IsFromMajority(*v) || !g.IsFromStableGroup(*v)
 		if !interrupted[at] {
 			observed = append(observed, v)
 		}

@@ -52,24 +52,24 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 	for _, s := range p.servers {
 		for _, v := range views[s.ID.Service] {
 			if !facts.Within(p.listed[s.ID], v.Asked, v.Answered) ||
-				!coverage.Count(p.IsFromMajority(v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
+				!coverage.Count(p.IsFromMajority(*v) && p.Always(v.During(), (*reach.Epoch).HasStableMajority)) {
 				continue
 			}
-			gone, mustBeDown := p.judges(v, s.Down, s.ID, down)
-			back, mustBeUp := p.judges(v, s.Up, s.ID, in.Bounds.ProbedUp)
+			gone, mustBeDown := p.judges(*v, s.Down, s.ID, down)
+			back, mustBeUp := p.judges(*v, s.Up, s.ID, in.Bounds.ProbedUp)
 			instance, listed := v.Find(s.ID.Key)
 			why := ""
 			switch {
 			case !mustBeDown && !mustBeUp:
 			case !listed && m.Written(m.Instance(s.ID, false), v.Asked, v.Answered).Admit(nil): // a late deregistration
 			case !listed:
-				e := wrong.Add(v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
+				e := wrong.Add(*v, s.ID, "does not list %s at %s, which nobody deregistered", s.ID.Key,
 					words.Seconds(v.Answered))
-				mismatches = append(mismatches, incident.Mismatch{View: v, ID: s.ID, Evidence: e})
+				mismatches = append(mismatches, incident.Mismatch{View: *v, ID: s.ID, Evidence: e})
 			case v.ListsTwice(s.ID.Key):
-				e := wrong.Add(v, s.ID, "lists %s twice at %s", s.ID.Key, words.Seconds(v.Answered))
-				mismatches = append(mismatches, incident.Mismatch{View: v, ID: s.ID, Evidence: e})
-			case mustBeDown && !p.unprotected(s, v):
+				e := wrong.Add(*v, s.ID, "lists %s twice at %s", s.ID.Key, words.Seconds(v.Answered))
+				mismatches = append(mismatches, incident.Mismatch{View: *v, ID: s.ID, Evidence: e})
+			case mustBeDown && !p.unprotected(s, *v):
 			case mustBeDown && instance.Healthy:
 				why = fmt.Sprintf("although its server has been down since %s", words.Seconds(gone.From))
 			case mustBeDown:
@@ -87,20 +87,20 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 			}
 			if why != "" {
 				health := "unhealthy"
-				deadline := incident.After(in, "checks could find it up", p.checkedSince(v, s.ID, back),
+				deadline := incident.After(in, "checks could find it up", p.checkedSince(*v, s.ID, back),
 					facts.BoundProbedUp)
 				if instance.Healthy {
 					health, deadline = "healthy", incident.After(in, "checks could find it down",
-						p.checkedSince(v, s.ID, gone), facts.BoundProbedDown)
+						p.checkedSince(*v, s.ID, gone), facts.BoundProbedDown)
 					deadline.Bound.Limit = down
 				}
 				text := fmt.Sprintf("lists %s as %s at %s, %s", s.ID.Key, health, words.Seconds(v.Answered), why)
 				// If all checks fail, the protect threshold shows every instance as healthy.
-				likeFailedChecks := !instance.Healthy || allHealthy(v)
-				if name := excused.Find(v); name != "" && likeFailedChecks {
-					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, conclude.ViewEvidence(v, s.ID, "%s", text))
+				likeFailedChecks := !instance.Healthy || allHealthy(*v)
+				if name := excused.Find(*v); name != "" && likeFailedChecks {
+					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, conclude.ViewEvidence(*v, s.ID, "%s", text))
 				} else {
-					delays.BehindOrUndone(at, deadline, "listed a server as "+health, wrong.Add(v, s.ID, "%s", text))
+					delays.BehindOrUndone(at, deadline, "listed a server as "+health, wrong.Add(*v, s.ID, "%s", text))
 				}
 			}
 		}

@@ -79,19 +79,20 @@ func Pushed(_ context.Context, in history.Input) verdict.Verdict {
 func inventedPush(in history.Input, s *history.Subscription) (e verdict.Evidence, found bool) {
 	var checks []allowed.Check
 	for _, push := range s.Pushes {
-		checks = allowed.Of(in).ChecksOf(push, s.Ephemeral, checks)
+		checks = allowed.Of(in).ChecksOf(*push, s.Ephemeral, checks)
 		for n := range checks {
 			c := &checks[n]
 			if c.Entry == nil || c.States.Explain(c.Entry) || !c.IsInvented() {
 				continue
 			}
 			id := c.Instance.ID
-			fromNode := func(v facts.View) bool {
-				return v.Service == id.Service && !v.Pushed() && facts.Showing(v, id.Key) == facts.Showing(push, id.Key)
+			pushed := facts.Showing(*push, id.Key)
+			fromNode := func(v *facts.View) bool {
+				return v.Service == id.Service && !v.Pushed() && facts.Showing(*v, id.Key) == pushed
 			}
 			if !slices.ContainsFunc(in.Record(s.Ephemeral).Views, fromNode) {
-				return conclude.ViewEvidence(push, id, "was pushed %s with %s, which nobody had written", id.Key,
-					history.Look(push, id.Key)), true
+				return conclude.ViewEvidence(*push, id, "was pushed %s with %s, which nobody had written", id.Key,
+					history.Look(*push, id.Key)), true
 			}
 		}
 	}

@@ -57,8 +57,8 @@ func NoRepeat(_ context.Context, in history.Input) verdict.Verdict {
 		for i := 2; i < len(s.Pushes); i++ {
 			first, second, third := s.Pushes[i-2], s.Pushes[i-1], s.Pushes[i]
 			touches := func(e facts.Span) bool { return e.From <= third.Answered && second.Answered <= e.To }
-			if sameList(first, second) && sameList(second, third) && !slices.ContainsFunc(explained, touches) {
-				wrong.AddOfService(third, s.Service, "was pushed the same list of %s at %s, %s and %s",
+			if sameList(*first, *second) && sameList(*second, *third) && !slices.ContainsFunc(explained, touches) {
+				wrong.AddOfService(*third, s.Service, "was pushed the same list of %s at %s, %s and %s",
 					s.Service, words.Seconds(first.Answered), words.Seconds(second.Answered),
 					words.Seconds(third.Answered))
 			}

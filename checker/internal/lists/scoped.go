@@ -45,13 +45,13 @@ func Scoped(_ context.Context, in history.Input) verdict.Verdict {
 			isRight := true
 			for instance := range history.NewEntries(v.Listed, known) {
 				id := facts.InstanceID{Service: v.Service, Key: instance.Key()}
-				if why := written.foreign(id, *instance, v); why != "" {
+				if why := written.foreign(id, *instance, *v); why != "" {
 					isRight = false
-					leaks.Add(v, id, "%s %s in %s%s, but %s", verb, id.Key, v.Service, filterText(v.Filter), why)
+					leaks.Add(*v, id, "%s %s in %s%s, but %s", verb, id.Key, v.Service, filterText(v.Filter), why)
 				}
 			}
 			if isRight {
-				lastRight[v.Service] = v
+				lastRight[v.Service] = *v
 			}
 		}
 	}

@@ -133,8 +133,8 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 }
 
 // emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.
-func emptyAtNodes(observed []facts.View, filter model.Filter) []facts.Span {
-	ofNode, nodes := facts.ByNode(slices.DeleteFunc(slices.Clone(observed), facts.View.Pushed))
+func emptyAtNodes(observed []*facts.View, filter model.Filter) []facts.Span {
+	ofNode, nodes := facts.ByNode(slices.DeleteFunc(slices.Clone(observed), (*facts.View).Pushed))
 	if len(nodes) == 0 {
 		return []facts.Span{{To: facts.Never}}
 	}

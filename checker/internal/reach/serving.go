@@ -95,7 +95,7 @@ func (g *Groups) TermsOf(s *history.Subscription, holds func(e *Epoch, publisher
 	for i := -1; i < len(s.Pushes); i++ {
 		push := facts.View{Client: s.Client, Node: s.Client, Answered: s.Span.From}
 		if i >= 0 {
-			push = s.Pushes[i]
+			push = *s.Pushes[i]
 		}
 		epochs := g.During(facts.Span{From: push.Answered, To: s.Until(i)})
 		for j := range epochs {

@@ -161,7 +161,7 @@ func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injecti
 
 // Unobserved explains which node was observed too little since from. There is no doubt if every node listed every
 // observed service at least twice. A single list cannot show lasting agreement.
-func Unobserved(in history.Input, observed []facts.View, from time.Duration) conclude.Doubt {
+func Unobserved(in history.Input, observed []*facts.View, from time.Duration) conclude.Doubt {
 	looks := map[facts.Place]int{}
 	services := map[model.Service]bool{}
 	for _, v := range observed {

@@ -28,7 +28,7 @@ func unreplicatedWrite(in history.Input) []Widening {
 }
 
 // addUnreplicated is the rule of UnreplicatedWrite. observed are the observers' lists of the service.
-func addUnreplicated(c *allowed.Check, s *allowed.States, observed []facts.View) {
+func addUnreplicated(c *allowed.Check, s *allowed.States, observed []*facts.View) {
 	lost := func(a facts.Action) bool {
 		died, found := diedBeforeSpread(&c.Groups.Times, a)
 		switch {
@@ -59,7 +59,7 @@ func addUnreplicated(c *allowed.Check, s *allowed.States, observed []facts.View)
 
 // reachedAll reports whether every node was seen to apply a deregistration by a time: it listed the instance after the
 // last registration, and its latest list, taken after the deregistration, lacks it.
-func reachedAll(c *allowed.Check, removal facts.Action, observed []facts.View, by time.Duration) bool {
+func reachedAll(c *allowed.Check, removal facts.Action, observed []*facts.View, by time.Duration) bool {
 	var registered time.Duration
 	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, removal.Returned)] {
 		if a.Call == model.Register {
@@ -153,9 +153,9 @@ func allDied(deaths []run.Injection, nodes []string, from, to time.Duration) boo
 }
 
 // observedByService returns the observers' lists of each service with ephemeral instances.
-func observedByService(in history.Input) map[model.Service][]facts.View {
+func observedByService(in history.Input) map[model.Service][]*facts.View {
 	type key struct{}
-	return history.Cached(in, key{}, func(in history.Input) map[model.Service][]facts.View {
+	return history.Cached(in, key{}, func(in history.Input) map[model.Service][]*facts.View {
 		observed, _ := facts.ByService(in.Record(true).Observed())
 		return observed
 	})

@@ -115,7 +115,7 @@ func mayBeReplaced(c *allowed.Check) bool {
 
 // isStillReplaced reports whether an observer lacked the instance while it may have been replaced, and no node has
 // listed it or accepted a request for it since. observed are the observers' lists of the service.
-func isStillReplaced(c *allowed.Check, observed []facts.View) bool {
+func isStillReplaced(c *allowed.Check, observed []*facts.View) bool {
 	if !isReplaceable(c) || c.Entry != nil {
 		return false
 	}
@@ -128,7 +128,7 @@ func isStillReplaced(c *allowed.Check, observed []facts.View) bool {
 		if _, listed := v.Find(c.Instance.ID.Key); listed || v.Asked < silent {
 			return false
 		}
-		if earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(v, true)); mayBeReplaced(&earlier) {
+		if earlier := c.Model.NewCheck(c.Instance, c.Model.ListOf(*v, true)); mayBeReplaced(&earlier) {
 			return true
 		}
 	}

@@ -193,8 +193,7 @@ func refreshOutdated(ctx context.Context, out string) {
 	found, _ := run.Find(out) // there may be none
 	for _, folder := range found {
 		if ctx.Err() == nil && checker.IsOutdated(folder) {
-			// A canceled check would store undecided verdicts. A run that cannot be checked keeps its files.
-			_, _ = Check(context.WithoutCancel(ctx), folder)
+			_, _ = Check(ctx, folder) // a run that cannot be checked keeps its files
 		}
 	}
 }
