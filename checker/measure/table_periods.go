@@ -122,10 +122,13 @@ func periodsOf(steps []step) (all []facts.Span) {
 const maxSides = 3
 
 // sidesDuring groups the nodes that the steps of a period treat in the same way, the least affected first.
-func sidesDuring(in history.Input, steps []step, period facts.Span) (sides []account.Column) {
-	steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
-		return s.during.To <= period.From || s.during.From >= period.To
-	})
+func sidesDuring(in history.Input, all []step, period facts.Span) (sides []account.Column) {
+	var steps []step
+	for i := 0; i < len(all) && all[i].during.From < period.To; i++ {
+		if all[i].during.To > period.From {
+			steps = append(steps, all[i])
+		}
+	}
 	dividesNodes := func(s step) bool { return s.divides() && facts.HitsNode(in.Run, s.Injection) }
 	if slices.ContainsFunc(steps, dividesNodes) {
 		steps = slices.DeleteFunc(steps, func(s step) bool { return !s.divides() })

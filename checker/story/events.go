@@ -148,6 +148,9 @@ func nodeEvents(in Input, watched func(node string) bool) (all []event) {
 // faultEvents describes the injected faults. A step that only ends faults is part of their sentences.
 func faultEvents(in Input) (all []event) {
 	merged := map[int]bool{}
+	slowRemedies := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
+		return !s.Ends() || s.Began <= 0
+	})
 	for i, s := range in.Plan.Injections {
 		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
 			continue
@@ -160,11 +163,11 @@ func faultEvents(in Input) (all []event) {
 			h.class = string(s.Kind) + " step"
 		}
 		boots := bootsAfter(in.Plan, i)
-		stated := asBegun(in.Plan, s)
+		stated := asBegun(slowRemedies, s)
 		step := stating(claim.Fault{Run: &in.Run, Step: stated, Booted: len(boots) > 0}, citeFault(s))
 		if len(boots) == 1 {
 			boot := in.Plan.Injections[boots[0]]
-			if both := (claim.Reboot{Run: &in.Run, Step: stated, Boot: asBegun(in.Plan, boot)}); both.Fits() {
+			if both := (claim.Reboot{Run: &in.Run, Step: stated, Boot: asBegun(slowRemedies, boot)}); both.Fits() {
 				merged[boots[0]], step = true, stating(both, citeFault(s)+"; "+citeFault(boot))
 				if !boot.Kind.HasOnly(run.Boots) {
 					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
@@ -189,14 +192,14 @@ func faultEvents(in Input) (all []event) {
 
 // asBegun returns a step with the time at which it began if it is a remedy, or else at which its remedy did. A slow
 // restart is recorded only once the node serves again, but the table counts that time as part of the recovery.
-func asBegun(plan run.Plan, s run.Injection) run.Injection {
+func asBegun(slowRemedies []run.Injection, s run.Injection) run.Injection {
 	if s.Ends() && s.Began > 0 {
 		s.At = s.Began
 		s.Until = min(s.Until, s.Began)
 		return s
 	}
-	for _, remedy := range plan.Injections {
-		if remedy.Ends() && remedy.At == s.Until && remedy.Began > 0 && remedy.Began >= s.At {
+	for _, remedy := range slowRemedies {
+		if remedy.At == s.Until && remedy.Began >= s.At {
 			s.Until = remedy.Began
 			break
 		}

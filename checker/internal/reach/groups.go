@@ -186,11 +186,7 @@ func (g *Groups) At(moment time.Duration) int {
 // During returns the epochs that a period touches. There is at least one.
 func (g *Groups) During(period facts.Span) []Epoch {
 	first := g.At(period.From)
-	end := first + 1
-	for end < len(g.Epochs) && g.Epochs[end].From <= period.To {
-		end++
-	}
-	return g.Epochs[first:end]
+	return g.Epochs[first : max(first, g.At(period.To))+1]
 }
 
 // Always reports whether a condition holds in all epochs of a period.
