@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker/history"
+	"muster/checker/measure"
 	"muster/internal/search/cases"
 	"muster/model"
 	"muster/model/minimize"
@@ -61,10 +62,17 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 			s.ShortenWaits()
 		}
 	}
+	// Under a lighter load the failure may show later, so the run keeps as much time again. An objective needs the
+	// tail, because it is missed by how long a harm lasts.
+	cutTail := func() {
+		if cases.Scenario(s.Best.Case).Objectives == (measure.Objectives{}) {
+			s.EndSooner(max(s.Best.At, 10*time.Second).Truncate(time.Second))
+		}
+	}
 	// The steps that make later runs cheaper come early. The load is reduced late, because under a high load a failure
 	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
-		shortenLongRun,
+		shortenLongRun, cutTail,
 		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, step(withoutSettings),
 		roundTimes, s.RemoveFaults, removePauses, func() { restoreDefaults(s) }, step(withUsualSnapshots),
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
