@@ -23,6 +23,18 @@ func rolling(end, boot run.Kind, every, down time.Duration) Plan {
 	return plan
 }
 
+// powerCuts returns a plan in which all nodes lose power several times, each just after a write. One cut is only one
+// draw of what survives on each disk.
+func powerCuts(times int) Plan {
+	const down, up = 3 * time.Second, 6 * time.Second
+	plan := Plan{AfterWrite(injectFrom, injectWithin, Crash(Leader, Others)), At(22*time.Second, Restart(Victims))}
+	for range times - 1 {
+		at := plan[len(plan)-1].At + up
+		plan = append(plan, AfterWrite(at, injectWithin, Crash(All)), At(at+down, Restart(Victims)))
+	}
+	return plan
+}
+
 // machineScenarios returns the scenarios of machine, process and membership faults.
 func machineScenarios() []Scenario {
 	return []Scenario{
@@ -116,14 +128,11 @@ func machineScenarios() []Scenario {
 		},
 		{
 			Name: "power-cut",
-			Claim: "After all nodes lose power at once, every acknowledged write is still there, and clients " +
-				"reconnect.",
+			Claim: "Each time that all nodes lose power at once, every acknowledged write is still there, and " +
+				"clients reconnect.",
 			Source: "A power failure in a rack or data centre; Raft survives it only if every node synced what it " +
 				"acknowledged.",
-			Plan: Plan{
-				AfterWrite(injectFrom, injectWithin, Crash(Leader, Others)),
-				At(22*time.Second, Restart(Victims)),
-			},
+			Plan:      powerCuts(6),
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.WriteRefused},
 		},

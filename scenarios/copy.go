@@ -82,7 +82,9 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Load.PersistentClients = defaultLoad().PersistentClients
 		s.Load.ReadShare = defaultLoad().ReadShare
 	case "power-cut":
+		s.Plan = powerCuts(1)
 		s.Plan[0].AfterWrite = false
+		s = s.scheduled(allTimes)
 	case "lying-disks":
 		s.Cluster.Disk = ""
 	}

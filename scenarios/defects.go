@@ -133,7 +133,7 @@ func listedDefects() []Defect {
 			"distro/ageByWallClock",
 			"a node measures the age of a peer's message by the two wall clocks, and ignores what seems old",
 			"last-write-wins by timestamps, which Jepsen showed to lose writes under clock skew",
-			"standing-skew: converged, no-ghost",
+			"clock-storm: converged, no-ghost",
 		},
 		{
 			"liveness/checkEverybody",

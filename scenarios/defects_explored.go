@@ -36,7 +36,7 @@ var exploredDefects = []Defect{
 	},
 	{
 		"consensus/wallClockLease", "a leader times its half-second read lease by its wall clock",
-		"leases that trust clocks", "clock-storm: linearizable",
+		"leases that trust clocks", byRareScenario,
 	},
 	{
 		"consensus/readWithoutQuorum", "a leader answers reads without proof that it still leads",

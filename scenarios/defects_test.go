@@ -38,7 +38,7 @@ var defective = []struct {
 	{"distro/deleteFromAnyone", "long-isolation", nil, []verdict.Property{verdict.Kept}},
 	{"distro/changeFromAnyone", "long-isolation", healedWhileUnhealthy, []verdict.Property{verdict.Kept}},
 	{"distro/snapshotOverNative", "long-isolation", restartedInTheCut, []verdict.Property{verdict.NoGhost}},
-	{"distro/ageByWallClock", "standing-skew", nil, []verdict.Property{verdict.Converged, verdict.NoGhost}},
+	{"distro/ageByWallClock", "clock-storm", nil, []verdict.Property{verdict.Converged, verdict.NoGhost}},
 	{"membership/silentPeerNeverDown", "two-survivors", nil, []verdict.Property{verdict.Expiry}},
 	{"openapi/refusesForwarded", "one-way-cut", nil, []verdict.Property{verdict.Available}},
 	{"openapi/refusesForwarded", "bridge", nil, []verdict.Property{verdict.Available}},

@@ -73,7 +73,7 @@ type Settings struct {
 	Ranges []registries.Range
 	// Smallest holds the smallest sizes that the server declares, for the harsh settings of built-in scenarios.
 	Smallest map[string]string
-	// Production is set if built-in scenarios get no harsh settings, because the runs are to measure a usual deployment.
+	// Production is set if built-in scenarios get no harsh settings, so that runs measure a usual deployment.
 	Production bool
 	// Assess returns what some settings do to one node, and to the system's timers.
 	Assess Assessor

@@ -82,7 +82,8 @@ func (s *System) checkStarts(
 		// A user's own node that crashes with some arguments is a finding, and not a mistake in the file.
 		argumentsAreExempt := scenario.IsBuiltIn() || s.Server.Is(system.KindUsersNode)
 		exempt := len(c.Settings) == 0 && argumentsAreExempt
-		if s.Programs == nil || tried[key] || !c.Tuned() || exempt {
+		hasOwnSizes := scenario.Harsh && scenario.IsBuiltIn() && s.Server.Is(system.AnyNode) // muster has chosen them
+		if s.Programs == nil || tried[key] || !c.Tuned() || exempt || hasOwnSizes {
 			continue
 		}
 		tried[key] = true
