@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 
 	"muster/model/run"
 )
@@ -21,8 +22,8 @@ func (s Scenario) MissedCall(ran run.Plan) bool {
 func (s Scenario) WithoutStacks() Scenario {
 	s.Plan = slices.Clone(s.Plan)
 	for i, step := range s.Plan {
-		if call, function, stack := step.Fault.CallSite(); function != "" && stack != "" {
-			s.Plan[i].Fault.Call = call + " in " + function
+		if _, function, _ := step.Fault.CallSite(); function != "" {
+			s.Plan[i].Fault.Call, _, _ = strings.Cut(step.Fault.Call, "@")
 		}
 	}
 	return s

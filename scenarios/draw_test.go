@@ -124,6 +124,13 @@ func TestCatalogUsesEveryKind(t *testing.T) {
 			used[kind] = true
 		}
 	}
+	survey := messageSurveys()[0].Scenario
+	message := Site{Node: 1, Call: "send to port 1", Times: []time.Duration{messagesUntil - 1}}
+	for _, trial := range atEachMessage(survey, []Site{message}) {
+		for _, kind := range trial.Scenario.Plan.Kinds() {
+			used[kind] = true
+		}
+	}
 	for _, kind := range run.Kinds() {
 		require.True(t, used[kind], "no scenario has a %s", kind)
 	}

@@ -397,6 +397,9 @@ func (e *Execution) gather(numbers []int, undone bool) {
 		evidence := evidenceOf(number)
 		record.HadEffect, record.Evidence, record.Losses = evidence.HadEffect, evidence.Text, evidence.Losses
 		record.AllLosses = evidence.AllLosses
+		if len(evidence.Links) > 0 {
+			record.Links = linksOf(evidence.Links)
+		}
 		if undone || !record.Kind.Lasts() {
 			record.Until = max(record.Until, evidence.Until)
 		}

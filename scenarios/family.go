@@ -53,7 +53,7 @@ type Timing struct {
 
 // Site is a stack from which a node has made system calls.
 type Site struct {
-	// Node counts from 1.
+	// Node counts from 1. It is 0 for a kind of message that the clients send, which has no stack.
 	Node int
 	// Call selects the site in [Parameters].
 	Call string
@@ -80,7 +80,7 @@ type Frame struct {
 
 // Families returns the families of the catalog, in the order in which they are listed and run.
 func Families() []Family {
-	return []Family{everyPlace(), everyPair()}
+	return []Family{everyPlace(), everyMessage(), everyPair()}
 }
 
 // Entry returns the scenario that stands for the family wherever scenarios are chosen. It has no faults.

@@ -43,8 +43,8 @@ type Parameters struct {
 	// Delay is added in each direction by a slow-link or long-tail, and to each fsync by a slow-disk. For the kind
 	// delay it is the goroutine's wait, and for a preempt the longest wait.
 	Delay time.Duration `json:"delay_ns,omitempty"`
-	// Share is a fraction from 0 to 1: of the packets for link faults, of the calls for disk-errors, of the
-	// processor that a slow-cpu leaves, and of the sites that a preempt makes slow at a time.
+	// Share is a fraction from 0 to 1: of the packets or messages for their faults, of the calls for disk-errors, of
+	// the processor that a slow-cpu leaves, and of the sites that a preempt makes slow at a time.
 	Share float64 `json:"share,omitempty" example:"0.3 for 30%"`
 	// Rate is the bandwidth of a narrow-link in bytes per second, each way.
 	Rate int64 `json:"rate_bytes_per_second,omitempty" example:"125000 for 1 Mbit/s"`
@@ -71,6 +71,7 @@ type Parameters struct {
 	Site string `json:"site,omitempty"`
 	// Call selects system calls: by their kind ("sync"), also by a function on their stack ("sync in
 	// storage.(*Log).Append"), or also by the hash of the whole stack ("sync in storage.(*Log).Append@3fa2c1d0").
+	// A send may name a kind of message: "send to port 8848 (POST nacos)".
 	Call string `json:"call,omitempty"`
 	// Files limits a bit-rot to the files whose paths within the data folder begin with it: "member/wal/".
 	Files string `json:"files,omitempty"`

@@ -86,7 +86,7 @@ func formOf(kind run.Kind) string {
 		special["on"] = "[n4]"
 	case kind.OnlyLists():
 		special["on"] = "[n3]"
-	case kind == run.KindFailSend:
+	case kind.Has(run.FailsSends | run.AffectsMessages):
 		special["call"] = SendCall
 	case kind.Ends():
 		special["on"] = "[victims]"

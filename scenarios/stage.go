@@ -226,6 +226,8 @@ type Evidence struct {
 	Text string
 	// Until is the true time at which the effect ends, if it can outlast the fault. Otherwise it is 0.
 	Until time.Duration
+	// Links are those that it has affected, if only the stage can tell.
+	Links []Link
 	// Losses and AllLosses become those fields of run.Injection.
 	Losses, AllLosses string
 }

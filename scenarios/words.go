@@ -66,7 +66,7 @@ func describe(injection Injection, words map[string]string) string {
 		"{share}", percent(injection.Share), "{rate}", fmt.Sprint(injection.Rate),
 		"{room}", fmt.Sprint(injection.Room),
 		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
-		"{call}", injection.Call, "{files}", files,
+		"{call}", injection.Call, "{messages}", messageWords(injection.Parameters), "{files}", files,
 		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Parameters),
 	).Replace(injection.Kind.Fault().Words)
 }
@@ -107,6 +107,14 @@ func preemptionWords(m Parameters) string {
 		text += fmt.Sprintf(" for up to %v", m.Delay)
 	}
 	return text
+}
+
+// messageWords describes the messages that a fault hits.
+func messageWords(m Parameters) string {
+	if m.Share > 0 && m.Share < 1 {
+		return fmt.Sprintf("%s of the messages that match %s", percent(m.Share), m.Call)
+	}
+	return "each " + m.Call
 }
 
 func percent(share float64) string { return fmt.Sprintf("%.3g %%", share*100) }

@@ -54,10 +54,14 @@ func TestCallSitesAreListedWithoutChangingTheRun(t *testing.T) {
 			require.Equal(t, 32, site.Calls, site)
 			require.Less(t, site.Times[0], time.Second, site)
 			require.GreaterOrEqual(t, slices.Max(site.Times), restart, site)
-			require.InDelta(t, 9, len(site.Times), 1, site)
+			if strings.HasPrefix(site.Call, "send") {
+				require.GreaterOrEqual(t, len(site.Times), 30, "each second has a message")
+			} else {
+				require.InDelta(t, 9, len(site.Times), 1, site)
+			}
 		}
 		save := []string{"create main.save", "write main.save", "sync main.save", "rename main.save"}
-		require.Equal(t, slices.Concat(save, save, []string{"send main.main"}), labels)
+		require.Equal(t, slices.Concat(save, save, []string{"send to port 7 (saved) main.main"}), labels)
 	}
 }
 
@@ -85,7 +89,7 @@ func TestFaultsAtCalls(t *testing.T) {
 		t.Run(string(c.action)+" "+c.site.String(), func(t *testing.T) {
 			l, m := newSaver(t)
 			m.Calls().Order(1, machine.CallFault{Site: machine.CallSite{Call: "create"}, Action: machine.FailCall})
-			m.Calls().Order(2, machine.CallFault{Site: c.site, Action: c.action, Stall: time.Second})
+			m.Calls().Order(2, machine.CallFault{Site: c.site, Action: c.action, Delay: time.Second})
 			m.Calls().Cancel(1)
 			l.run(time.Second / 2)
 			require.Regexp(t, "^"+strings.ReplaceAll(c.said, "|", "\n")+"$", strings.Join(m.LastWords(), "\n"))

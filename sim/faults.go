@@ -186,3 +186,31 @@ func describe(l network.Link) string {
 	return fmt.Sprintf("latency min=%v mean=%v tail=%g*%v, loss=%g, duplicate=%g, reorder=%g, bandwidth=%d",
 		l.Latency.Min, l.Latency.Mean, l.Latency.TailShare, l.Latency.Tail, l.Loss, l.Duplicate, l.Reorder, l.Bandwidth)
 }
+
+// MessageHits is what a fault of messages has done; see machine.LoseAnswer and machine.HoldMessage.
+type MessageHits struct {
+	// Count counts the messages that were held, or the answers that were lost.
+	Count int
+	// Links holds the sender and receiver of these messages.
+	Links []Direction
+	// Until is when the last held message is released.
+	Until time.Duration
+}
+
+// MessageHits returns what the faults with an id have done to messages, on all machines.
+func (w *World) MessageHits(id int) MessageHits {
+	hits := w.network.MessageHits(id)
+	var ways []way
+	for _, ends := range hits.Links {
+		ways = append(ways, way{ends[0], ends[1]})
+	}
+	return MessageHits{hits.Count, w.ways(ways), hits.Until}
+}
+
+// CancelCallFaults ends the faults of calls with an id, on all machines. Messages that they hold stay late.
+func (w *World) CancelCallFaults(id int) {
+	for _, m := range w.machines {
+		m.calls.Cancel(id)
+	}
+	w.network.SpareAnswers(id)
+}

@@ -136,6 +136,7 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 		order.Action = machine.CrashAfterCall
 	}
 	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
+	order.Site.Call = cmp.Or(fault.Message(), order.Site.Call)
 	id := -1 - len(w.injector.Injections()) // the stage's own are positive
 	m.Calls().Order(id, order)
 	latest := w.Now() + cmp.Or(fault.Delay, awaitsWrite)

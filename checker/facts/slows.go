@@ -28,7 +28,7 @@ func Slows(s run.Injection, sync time.Duration) bool {
 		return 0 < s.Share && s.Share <= maxLoss
 	case s.Kind.HasOnly(run.SlowsSyncs): // each step of a write may have to wait for another write
 		return 0 < s.Delay && s.Delay <= sync/(2*2*WriteTrips)
-	case s.Kind.HasOnly(run.DelaysPackets | run.DelaysSomePackets):
+	case s.Kind.HasOnly(run.DelaysPackets | run.DelaysSomePackets), s.Kind.Has(run.HoldsMessages):
 		return 0 < s.Delay && s.Delay <= MaxDelay(sync)
 	case s.Kind.Family() == run.SchedulingFamily: // the default of preempt is shorter
 		return (0 < s.Delay || s.Kind.Has(run.Preempts)) && s.Delay <= MaxDelay(sync)

@@ -27,6 +27,8 @@ const (
 	FailsQueries
 	FreezesRecords
 	FailsSends
+	LosesAnswers
+	HoldsMessages
 	HealsNetwork
 
 	// These act on the clock of each target.
@@ -81,7 +83,7 @@ const (
 	// These say when the other effects of a set take place.
 
 	DuringWrite
-	AtCall    // once, at the next matching system call
+	AtCall    // at the next matching system call; with AffectsMessages, also at later ones
 	AfterCall // with AtCall: once that call has taken effect
 )
 
@@ -92,6 +94,7 @@ const (
 	AffectsDatagrams = DuplicatesDatagrams | ReordersDatagrams // TCP hides both
 	DegradesLinks    = LosesPackets | SlowsLinks | AffectsDatagrams
 	AffectsLinks     = SeversLinks | DegradesLinks | ResetsConnections
+	AffectsMessages  = LosesAnswers | HoldsMessages
 	AffectsQueries   = IgnoresQueries | FailsQueries | FreezesRecords
 	ReplacesData     = ErasesData | RestoresData
 	ChangesMembers   = ListsNodes | UnlistsNodes | StartsSpares | RetiresNodes

@@ -13,7 +13,8 @@ import (
 
 // CallSite is a distinct stack from which a program changes its disk or sends to the network.
 type CallSite struct {
-	// Call is create, write, sync, rename, remove, truncate or send.
+	// Call is create, write, sync, rename, remove, truncate or send. A send to another machine continues with the kind
+	// of its message: "send to port 8848 (POST nacos ns instance)".
 	Call string
 	// Function is the innermost function outside the standard library, or else the one that the goroutine runs, without
 	// the folders of its package: "storage.(*Log).Append". An inlined function counts as part of its caller.
@@ -68,7 +69,7 @@ func byDestination(argument int) classifier {
 		case d != nil && d.kind == file:
 			return "write"
 		case d != nil && d.kind.networked():
-			return "send"
+			return sendCall
 		}
 		return ""
 	}

@@ -149,6 +149,7 @@ func (n *Network) transmit(q *queue.Queue, s *socket) {
 			chunk = chunk[:min(uint64(len(chunk)), s.edge-s.next)]
 			p := s.packetFrom(data, q.Now())
 			p.sequence, p.data = s.next, chunk
+			p.acknowledged = s.received
 			s.advance(s.next + uint64(len(chunk)))
 			n.sendFrom(q, s, p)
 		case s.next == s.end && s.finishing:

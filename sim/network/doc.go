@@ -53,6 +53,10 @@
 // A datagram of up to 65507 bytes arrives whole or not at all. A link keeps their order unless Link.Reorder is set. If
 // nothing listens, a connected sender gets ECONNREFUSED from a later call. A full receive buffer drops datagrams.
 //
+// # Messages
+//
+// Hold and LoseAnswer are faults of what one call sends. The sender of a held message does not retransmit it.
+//
 // # Names
 //
 // Every machine has a DNS resolver at ResolverAddress, which serves the names from SetName. SetResolver makes it silent

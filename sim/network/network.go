@@ -47,6 +47,9 @@ type Network struct {
 	launched   int32
 	resegments bool // see SetResegmenting
 
+	doomed      map[conversation]doomedAnswer
+	messageHits map[int]MessageHits // by fault
+
 	ahead             int64 // see SetAhead
 	ready, spareReady []Socket
 	wanted            NoteSet
@@ -75,6 +78,9 @@ func New(streams random.Streams) *Network {
 		addresses: map[netip.Addr]Host{},
 		sockets:   map[Socket]*socket{},
 		ports:     map[port][]Socket{},
+
+		doomed:      map[conversation]doomedAnswer{},
+		messageHits: map[int]MessageHits{},
 	}
 }
 
@@ -90,6 +96,8 @@ func (n *Network) Clone() *Network {
 		c.ports[p] = slices.Clone(bound)
 	}
 	c.names = n.names.Clone()
+	c.doomed = maps.Clone(n.doomed)
+	c.messageHits = maps.Clone(n.messageHits)
 	c.packets, c.holes = slices.Clone(n.packets), slices.Clone(n.holes)
 	c.ready, c.spareReady = slices.Clone(n.ready), nil
 	c.notes, c.spareNotes = slices.Clone(n.notes), nil

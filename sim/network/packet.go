@@ -26,11 +26,12 @@ type packet struct {
 	kind                              packetKind
 	tos, ttl                          uint8 // of a datagram
 	isFromDialer                      bool  // its sender has opened its TCP connection
+	isHeld                            bool  // it is a datagram that later ones overtake; see Hold
 	from, to                          Host
 	source, destination               Socket // 0 where the sender cannot know it
 	sourceAddress, destinationAddress netip.AddrPort
 	sequence                          uint64
-	acknowledged, edge                uint64 // in synAck, syn and ack: what was received, and where the window ends
+	acknowledged, edge                uint64 // what its sender has received, and where the window ends
 	left                              int64  // when it was sent
 	data                              []byte
 }
@@ -80,7 +81,7 @@ func (n *Network) launch(q *queue.Queue, l *link, p packet, notBefore int64) int
 	delay := l.delay(now, len(p.data))
 	at := max(now+delay, notBefore)
 	switch {
-	case p.kind != datagram:
+	case p.kind != datagram, p.isHeld:
 	case l.Reorder > 0 && l.stream.Chance(l.Reorder):
 		at += l.stream.Int64N(9*delay + 1)
 		l.counters.Reordered++
@@ -230,6 +231,10 @@ func (n *Network) arriveSegment(q *queue.Queue, s *socket, p *packet) {
 func (n *Network) arriveData(q *queue.Queue, s *socket, p *packet) {
 	if s.orphan { // nobody will read them
 		n.abort(q, s)
+		return
+	}
+	if n.losesAnswer(q, s, p) {
+		n.reset(q, s)
 		return
 	}
 	if p.sequence > s.received {

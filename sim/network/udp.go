@@ -91,10 +91,13 @@ func (n *Network) SendDatagram(q *queue.Queue, id Socket, p []byte, h Header) (i
 	}
 	d := packet{kind: datagram, from: s.host, to: host, source: s.id, left: q.Now(), tos: h.TOS, ttl: h.TTL,
 		sourceAddress: n.sourceFor(s.host, from, to), destinationAddress: to, data: append([]byte(nil), p...)}
-	n.post(q, d, 0)
+	heldUntil := s.arrival
+	s.arrival = 0
+	d.isHeld = heldUntil > 0
+	n.post(q, d, heldUntil)
 	if l := n.link(s.host, host); l.Duplicate > 0 && l.stream.Chance(l.Duplicate) {
 		l.counters.Duplicated++
-		n.post(q, d, 0)
+		n.post(q, d, heldUntil)
 	}
 	return len(p), OK
 }
@@ -136,6 +139,9 @@ func (n *Network) arriveDatagram(q *queue.Queue, p *packet) {
 	if s == nil {
 		n.notePacket(q.Now(), NoteDiscarded, p)
 		n.refuse(q, p)
+		return
+	}
+	if n.losesAnswer(q, s, p) {
 		return
 	}
 	charge := len(p.data) + datagramCharge

@@ -72,9 +72,7 @@ func withoutChange(s scenarios.Scenario, c change) scenarios.Scenario {
 	// An edit moves lines. A fault that names the hash of a stack would then miss, and the control would pass.
 	s.Plan = slices.Clone(s.Plan)
 	for i, step := range s.Plan {
-		if call, function, stack := step.Fault.CallSite(); stack != "" {
-			s.Plan[i].Fault.Call = call + " in " + function
-		}
+		s.Plan[i].Fault.Call, _, _ = strings.Cut(step.Fault.Call, "@")
 	}
 	return s
 }

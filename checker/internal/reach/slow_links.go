@@ -86,12 +86,15 @@ func PeersLosing(in history.Input) []facts.Span {
 	})
 }
 
-// LongTails returns the periods in which a long tail between two nodes holds up a packet for at least a time, with a
-// probability of lossRisk or more. The delay of that fault is only the mean of an exponential distribution.
+// LongTails returns the periods in which a fault between two nodes holds up some packets for at least a time, with a
+// probability of lossRisk or more. The delay of a long-tail is only the mean of an exponential distribution.
 func LongTails(in history.Input, nodes [2]string, limit time.Duration) []facts.Span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
 		return slices.ContainsFunc(inForce, func(s run.Injection) bool {
 			between := slices.Contains(s.Links[nodes[0]], nodes[1]) || slices.Contains(s.Links[nodes[1]], nodes[0])
+			if s.Kind.Has(run.HoldsMessages) {
+				return between && s.Delay >= limit
+			}
 			return s.Kind.Has(run.DelaysSomePackets) && between &&
 				s.Share*math.Exp(-float64(limit)/float64(s.Delay)) >= lossRisk
 		})

@@ -461,11 +461,11 @@ var notes = withObjectives(map[string]note{
 	"plan.fault.drift_ppm": {signed: true,
 		says: "How much a clock runs fast, in parts per million: 1000000 doubles its speed. A negative drift must be " +
 			"above -1000000."},
-	"plan.fault.delay": {says: "The time added to each packet or fsync, or for which a goroutine is delayed (1h " +
-		"at most)."},
+	"plan.fault.delay": {says: "The time added to each packet or fsync, or for which a goroutine or a message " +
+		"is delayed (1h at most)."},
 	"plan.fault.share": {maximum: 1,
-		says: "The share of the packets, disk calls or sites that is affected, or of the processor that is left " +
-			"(0.000001 at least). A fault that requires it refuses 0."},
+		says: "The share of the packets, messages, disk calls or sites that is affected, or of the processor that " +
+			"is left (0.000001 at least). A fault that requires it refuses 0."},
 	"plan.fault.rate_bytes_per_second": {says: "The bandwidth of a `narrow-link`, in each direction: 1 at least."},
 	"plan.fault.room_bytes":            {says: "The free space that a `full-disk` leaves."},
 	"plan.fault.bits":                  {says: "How many bits a `bit-rot` flips on each disk: 1 at least."},
@@ -477,8 +477,8 @@ var notes = withObjectives(map[string]note{
 	"plan.fault.rejects":   {says: "Makes a cut answer with resets instead of dropping packets."},
 	"plan.fault.failpoint": {says: "The defect that a `failpoint` switches on, such as `liveness/neverExpire`."},
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
-	"plan.fault.call": {says: "The system call that the fault waits for, such as `rename` or " +
-		"`sync in storage.(*Log).Append`."},
+	"plan.fault.call": {says: "The system call that the fault waits for, such as `rename`, " +
+		"`sync in storage.(*Log).Append` or `send to port 8848 (POST)`."},
 	"plan.fault.files": {
 		says: "Limits a `bit-rot` to the files whose paths within the data folder begin with this."},
 	"plan.fault.weight":    {says: "The weight that a `set-weight` gives. It may be 0."},

@@ -98,6 +98,7 @@ func harms() []scenarios.Fault {
 		scenarios.Preempt(one), scenarios.DelayAt(one, "store.go:88", time.Millisecond),
 		scenarios.Pause(one), scenarios.SlowCPU(two, 0.5), scenarios.Crash(one),
 		scenarios.FailCall(one, "sync"), scenarios.FailSend(one, "send"), scenarios.StallCall(one, "sync", time.Second),
+		scenarios.LoseAnswer(one, "send"), scenarios.HoldMessage(one, "send", time.Second),
 		scenarios.CrashBeforeCall(one, "sync"), scenarios.CrashAfterCall(one, "sync"),
 		scenarios.TornCrash(one), scenarios.Kill(two),
 		scenarios.UnlistNode(two), scenarios.RelistNode(two),

@@ -22,6 +22,8 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		HadEffect: now.ran > 0, Text: fmt.Sprintf("%d of %d programs were running", now.ran, len(fault.Machines)),
 	}
 	switch count, what := s.count(now); {
+	case fault.Kind.Has(run.AffectsMessages):
+		evidence = s.messageEvidence(fault)
 	case fault.Kind.Has(run.AtCall):
 		evidence = s.callEvidence(fault)
 	case fault.Kind.Has(run.Preempts | run.DelaysGoroutine):

@@ -172,7 +172,9 @@ func TestFaultsAtCalls(t *testing.T) {
 	}
 	steps := []faultCase{
 		{scenarios.StallCall(one, "write", time.Millisecond), `^hit the write in wal\.`},
-		{scenarios.FailSend(one, "send"), "^hit the send in "},
+		{scenarios.FailSend(one, "send"), `^hit the send (to|from) port \d+.* in `},
+		{scenarios.HoldMessage(scenarios.All, "send to port 7848", time.Millisecond), `^[1-9]\d* messages held`},
+		{scenarios.LoseAnswer(scenarios.Clients, "send to port 8848 (GET)"), `^[1-9]\d* answers lost`},
 		{scenarios.CrashAfterCall(two, "sync"), "^hit the sync in "},
 		{scenarios.Fault{Kind: run.KindKill, On: scenarios.Side(two), Optional: true}, "^no target is running$"},
 		{scenarios.FailCall(two, "write"), "^there was no write$"},

@@ -19,7 +19,8 @@ func (s *Stage) CallSites(node string) []machine.ReachedSite {
 	return s.world.Machine(node).Calls().Sites()
 }
 
-// Sites returns the call sites that the first nodes have reached, also after Finish. It needs Options.CallSites.
+// Sites returns the call sites that the first nodes have reached, and then the clients' kinds of message. It works
+// after Finish too, and needs Options.CallSites.
 func (s *Stage) Sites(nodes int) (sites []scenarios.Site) {
 	for number := 1; number <= nodes; number++ {
 		for _, reached := range s.CallSites(scenarios.NodeName(number)) {
@@ -30,13 +31,22 @@ func (s *Stage) Sites(nodes int) (sites []scenarios.Site) {
 			sites = append(sites, site)
 		}
 	}
+	for _, clients := range s.machines[s.nodes:] {
+		for _, reached := range clients.Calls().Sites() {
+			site := scenarios.Site{Call: reached.Call, Times: reached.Times}
+			if (scenarios.Parameters{Call: site.Call}).Message() != "" {
+				sites = append(sites, site)
+			}
+		}
+	}
 	return sites
 }
 
-// atCall orders an action at the next system call of a machine that matches the fault.
+// atCall orders an action at the system calls of a machine that match the fault.
 func (s *Stage) atCall(action machine.CallAction, fault scenarios.Injection, m *sim.Machine) error {
-	order := machine.CallFault{Action: action, Stall: fault.Delay}
+	order := machine.CallFault{Action: action, Delay: fault.Delay, Share: fault.Share}
 	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
+	order.Site.Call = cmp.Or(fault.Message(), order.Site.Call)
 	m.Calls().Order(fault.Number, order)
 	if fault.Kind.Has(run.CutsPower) {
 		return s.awaitCrash(fault, m)
@@ -69,11 +79,11 @@ func (s *Stage) callHit(injection scenarios.Injection) (machine.CallHit, bool) {
 	return s.world.Machine(injection.Machines[0]).Calls().Hit(injection.Number)
 }
 
-// cancelCallFaults cancels those of the numbered faults that still wait for their call.
+// cancelCallFaults cancels those of the numbered faults that still wait for calls.
 func (s *Stage) cancelCallFaults(numbers []int) {
 	for _, number := range numbers {
 		if undone := s.injected[number]; undone != nil && undone.injection.Call != "" {
-			s.world.Machine(undone.injection.Machines[0]).Calls().Cancel(number)
+			s.world.CancelCallFaults(number)
 		}
 	}
 }
@@ -88,6 +98,22 @@ func (s *Stage) callEvidence(fault scenarios.Injection) scenarios.Evidence {
 		Text: fmt.Sprintf("hit the %s at %.3f s", hit.Site, hit.At.Seconds())}
 	if fault.Kind.Has(run.DelaysGoroutine) {
 		evidence.Until = hit.At + fault.Delay
+	}
+	return evidence
+}
+
+// messageEvidence reports how many messages a fault has hit, and on which links.
+func (s *Stage) messageEvidence(fault scenarios.Injection) scenarios.Evidence {
+	hits := s.world.MessageHits(fault.Number)
+	what := "answers lost"
+	if fault.Kind.Has(run.HoldsMessages) {
+		what = "messages held back"
+	}
+	evidence := scenarios.Evidence{
+		HadEffect: hits.Count > 0, Text: fmt.Sprintf("%d %s", hits.Count, what), Until: hits.Until,
+	}
+	for _, link := range hits.Links {
+		evidence.Links = append(evidence.Links, scenarios.Link{From: link.From.Name(), To: link.To.Name()})
 	}
 	return evidence
 }

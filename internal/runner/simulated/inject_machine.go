@@ -84,6 +84,10 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 
 	case run.FailsWrites | run.AtCall, run.FailsSends | run.AtCall:
 		return s.atCall(machine.FailCall, fault, m)
+	case run.LosesAnswers | run.AtCall:
+		return s.atCall(machine.LoseAnswer, fault, m)
+	case run.HoldsMessages | run.AtCall:
+		return s.atCall(machine.HoldMessage, fault, m)
 	case run.DelaysGoroutine | run.AtCall:
 		return s.atCall(machine.StallCall, fault, m)
 	case run.CutsPower | run.AtCall:

@@ -44,7 +44,7 @@ type Options struct {
 	Last time.Duration
 	// Capture, if not nil, records what machines send. A fork inherits it, so at most one fork is allowed.
 	Capture *trace.Capture
-	// CallSites makes nodes list the sites of their system calls for Stage.CallSites. That does not change the run.
+	// CallSites makes nodes and clients list the sites of their system calls; see Stage.Sites. The run stays the same.
 	CallSites bool
 	// Follow is the world's sim.Options.Follow.
 	Follow *sim.Recorded
@@ -327,6 +327,9 @@ func (s *Stage) bootWorkload(
 	booted, err := s.world.Boot(clients.Name, s.workloadProgram(deployment), arguments...)
 	if err != nil {
 		return nil, err
+	}
+	if s.options.CallSites {
+		booted.Calls().List()
 	}
 	s.machines = append(s.machines, booted)
 	return booted, nil

@@ -221,11 +221,14 @@ func (t target) goroutines() (episode, bool) {
 
 func (t target) call() (episode, bool) {
 	f := fault{On: roles{t.one()}, Kind: pick(t.dice, run.KindFailSend, run.KindFailCall, run.KindStallCall,
-		run.KindCrashBeforeCall, run.KindCrashAfterCall)}
+		run.KindCrashBeforeCall, run.KindCrashAfterCall, run.KindLoseAnswer, run.KindHoldMessage)}
 	f.Call = pick(t.dice, "sync", "write", "sync in Append", "send")
 	var remedies []run.Kind
 	switch f.Kind {
-	case run.KindFailSend:
+	case run.KindHoldMessage:
+		f.Delay = t.scaledDuration(time.Millisecond, 5*time.Second)
+		fallthrough
+	case run.KindFailSend, run.KindLoseAnswer:
 		f.Call, remedies = "send", []run.Kind{run.KindHeal}
 	case run.KindFailCall:
 		f.Call, remedies = pick(t.dice, "sync", "write"), []run.Kind{run.KindDiskRepair, run.KindRestart}
