@@ -10,7 +10,8 @@ import (
 // about three times as much as one of a trial, because it has more clients and brings generated requests.
 const (
 	changedPlacesShare = 16
-	// A family whose trials have stacks gets less, because those with changed code are among the changed places.
+	// The other places on disk get less than a family. Their stacks show the code that they try, while a message's ends
+	// at the goroutine that sends it.
 	familyShare, unchangedPlacesShare = 4, 1
 	scenariosShare                    = 2
 	drawnShare                        = 1

@@ -63,6 +63,11 @@ func (c *comparison) listTrials(ctx context.Context, families []scenarios.Family
 
 func hasStack(t runner.Trial) bool { return len(t.Site.Stack) > 0 }
 
+// isOnDisk reports whether a trial aims at a call that changes a disk.
+func isOnDisk(c *candidate) bool {
+	return c.trial.hasSite() && !strings.HasPrefix(c.trial.Site.Call, scenarios.SendCall)
+}
+
 // withoutLines names a site by its call and its functions, which outlast most edits.
 func withoutLines(site scenarios.Site) string {
 	name := callOf(site)
@@ -97,7 +102,7 @@ func (c *comparison) changedFirst(trials []*candidate, add func(*mixed)) *mixed 
 	add(m)
 	for _, family := range scenarios.Families() {
 		share := familyShare
-		if slices.ContainsFunc(others[family.Name], func(c *candidate) bool { return hasStack(c.trial.Trial) }) {
+		if slices.ContainsFunc(others[family.Name], isOnDisk) {
 			share = unchangedPlacesShare
 		}
 		m.add(new(c.guide(others[family.Name])), share)
@@ -194,8 +199,8 @@ func resemblance(a, b runner.Trial) []int {
 	}
 	unshared := len(a.Site.Stack) + len(b.Site.Stack) - 2*shared
 	return []int{
-		one(sameFaults(a.Scenario.Plan, b.Scenario.Plan)), one(slices.Equal(a.Places, b.Places)), shared,
-		one(callOf(a.Site) == callOf(b.Site)), -unshared,
+		one(sameFaults(a.Scenario.Plan, b.Scenario.Plan)), one(slices.Equal(a.Places, b.Places)),
+		one(callOf(a.Site) == callOf(b.Site)), shared, -unshared,
 	}
 }
 
