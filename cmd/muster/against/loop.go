@@ -76,6 +76,19 @@ func (c *candidate) scenarioWith(seed uint64) scenarios.Scenario {
 // mostlyBroken reports whether only the new build was broken with most seeds so far.
 func (c *candidate) mostlyBroken() bool { return 2*c.violations > c.finished }
 
+// priceOfPair returns how many runs of the suspects' share the case's next pair takes. A frequent violation will soon
+// be confirmed. A rare one needs so many runs that the time is better spent on a case that shows it more often.
+func (c *candidate) priceOfPair() int {
+	const maxPrice = 50
+	switch {
+	case c.mostlyBroken():
+		return 0
+	case c.violations == 0:
+		return 2
+	}
+	return min(c.finished*c.finished/(2*c.violations*c.violations), maxPrice)
+}
+
 // task is a case and a seed. It runs the new build unless it has that outcome already, and then the base if paired.
 type task struct {
 	*candidate
@@ -267,7 +280,8 @@ func (c *comparison) nextRun() (t task) {
 		hasBetterCases = true
 	}
 	early := hasBetterCases && time.Since(c.began)-c.preparing < (c.Limit-c.preparing)/4
-	if len(suspects) == 0 || early || c.lead >= headStart {
+	isAhead := len(suspects) > 0 && c.lead >= headStart && !suspects[0].mostlyBroken()
+	if len(suspects) == 0 || early || isAhead {
 		if t = c.search(suspects); t.candidate != nil || len(suspects) == 0 {
 			if isViolated || t.candidate == nil || !t.screened { // the many trials earn no runs for a figure
 				c.lead = max(0, c.lead-suspectShare)
@@ -275,9 +289,7 @@ func (c *comparison) nextRun() (t task) {
 			return t
 		}
 	}
-	if !suspects[0].mostlyBroken() { // otherwise it will soon be confirmed
-		c.lead += 2
-	}
+	c.lead += suspects[0].priceOfPair()
 	// Only unused seeds are evidence, and all cases but drawn ones count from the same one.
 	if s := suspects[0]; s.planned >= s.minimum && !c.isDrawn(s) {
 		for _, other := range slices.Concat(c.listed, c.started) {
@@ -351,6 +363,7 @@ func (c *comparison) suspects() (all []*candidate) {
 			all = append(all, suspect)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b *candidate) int { return trueFirst(a.mostlyBroken(), b.mostlyBroken()) })
 	return all
 }
 

@@ -2,6 +2,7 @@ package against
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -128,4 +129,27 @@ func TestTheBaseRunsOnlyTheTrialsThatFail(t *testing.T) {
 	require.Empty(t, s.due)
 	s.first(cases[1], nil, took(2000, verdict.Durable))
 	require.Len(t, s.due, 1)
+}
+
+func TestARareViolationLeavesTimeForTheTrialThatShowsItAlways(t *testing.T) {
+	s := stage(t)
+	s.isSearch = true
+	s.Limit = time.Hour
+	cases := asCases(slices.Repeat([]runner.Trial{at(run.KindFailCall, "sync", "")}, 60)...)
+	s.source = &listed{cases}
+	rare, always := cases[0], cases[50]
+	for !s.confirmedEnough() {
+		next := s.next()
+		require.True(t, next.exists())
+		next.base = took(2000)
+		next.changed = took(2000)
+		isRareFailure := next.candidate == rare && next.seed%10 == 1
+		if next.candidate == always || isRareFailure {
+			next.changed = took(2000, verdict.Durable)
+		}
+		next.changed.Sample.Seed = next.seed
+		s.record(next)
+	}
+	require.Less(t, rare.finished, 12)
+	require.Len(t, s.started, 51)
 }
