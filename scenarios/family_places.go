@@ -8,17 +8,32 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
 
-// everyPlace returns the family that cuts the power at, and fails, each call that changes a disk.
+// A trial adds its steps to those of its survey, and ends with it:
+//
+//	survey   warm-up |-- steps --|<- afterSteps ->|<- bound ->| roll call
+//	         |<------- its calls are tried ------>|
+//	trial                  fault | restart
+const (
+	// afterSteps is the time in which a survey's nodes recover from its last step.
+	afterSteps = 3 * time.Second
+	// restartDelay is the time from the fault of a trial to the restart. Later writes would replace the damaged files.
+	restartDelay = 100 * time.Millisecond
+	// tornWithin is how long a torn crash may wait for a write.
+	tornWithin = 2 * time.Second
+)
+
+// everyPlace returns the family that cuts the power at each call that changes a disk, and fails that call.
 func everyPlace() Family {
 	return Family{
 		Name: "every-place",
 		Claim: "Wherever a node changes its disk, a power cut or an I/O error loses no acknowledged write, and the " +
-			"node serves again after a restart.",
+			"node serves again.",
 		Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014); Rebello et al., Can Applications " +
 			"Recover from fsync Failures? (USENIX ATC 2020).",
 		Unit:     "places",
@@ -27,55 +42,53 @@ func everyPlace() Family {
 	}
 }
 
-// diskSurveys returns short runs that reach the code for the disk. The last step of each ends the time in which its
-// calls are tried. The first survey that reaches a place gets it, so those with more data at stake come first.
+// diskSurveys returns short runs that reach the code for the disk: the first start, elections, snapshots, compaction,
+// recovery and a rejoin. The first survey that reaches a place gets it, so those with more data at stake come first.
 func diskSurveys() []Trial {
-	const from = warmUp + 2*time.Second
-	survey := func(of string, plan ...Step) Trial {
-		load := defaultLoad()
-		load.EphemeralClients = 1
-		load.EphemeralServices = 1
-		load.Leaving = 0
-		load.PersistentClients = 3
-		load.PersistentServices = 1
-		load.OperationsPerSecond = 12
-		load.ReadShare = 0.3
-		load.ObserveInterval = time.Second
-		load.Variety = model.Variety{}
-		return Trial{Scenario: withDefaults(Scenario{
-			Claim:    "The cluster loses nothing in " + of + ".",
-			Profiles: bothProfiles,
-			Load:     load,
-			Plan:     plan,
-			Bounds:   tightBounds,
-			Expect:   expectCorrect.Without(verdict.Expiry).Without(verdict.Pushed).Without(verdict.Scoped),
-		})}
-	}
-	end := func(at time.Duration) Step { return At(at, Restart(Victims)) }
+	const from = warmUp + 3*time.Second
 	return []Trial{
-		survey("a failover",
-			At(from, Isolate(Leader)), At(from+4*time.Second, Heal()), end(from+7*time.Second)),
-		survey("the recovery from a power cut",
-			At(from, TornCrash(Leader)), At(from+2*time.Second, Crash(Followers)),
-			At(from+3*time.Second, Restart(Victims)), end(from+7*time.Second)),
-		survey("a shutdown",
-			At(from, Terminate(Follower)), At(from+3*time.Second, Restart(Victims)), end(from+6*time.Second)),
-		survey("the rejoin of a node without data",
-			At(from, WipeDisk(Follower)), At(from+time.Second, Restart(Victims)), end(from+5*time.Second)),
-		survey("its first start", end(from)),
+		diskSurvey("a shutdown", At(from, Terminate(Follower)), At(from+2*time.Second, Restart(Victims))),
+		diskSurvey("a failover", At(from, Isolate(Leader)), At(from+4*time.Second, Heal())),
+		diskSurvey("a power cut", At(from, TornCrash(Leader)), At(from+tornWithin, Crash(Followers)),
+			At(from+tornWithin+restartDelay, Restart(Victims))),
+		diskSurvey("the rejoin of a node without its data",
+			At(from, WipeDisk(Follower)), At(from+restartDelay, Restart(Victims))),
 	}
 }
 
-// restartDelay is the time from the fault of a trial to the restart. Later writes would overwrite the damage.
-const restartDelay = 100 * time.Millisecond
+// diskSurvey returns a survey with a light load of persistent instances, which pauses once the calls have been tried.
+func diskSurvey(of string, plan ...Step) Trial {
+	triedUntil := plan[len(plan)-1].At + afterSteps
+	s := withDefaults(Scenario{
+		Claim:    "The cluster loses nothing in " + of + ".",
+		Profiles: bothProfiles,
+		Load: model.Load{
+			PersistentClients: 3, PersistentServices: 1, OperationsPerSecond: 12, ReadShare: 0.2,
+			ReadModes: []model.ReadMode{model.ReadLinearizable}, Timeout: time.Second,
+			BeatInterval: defaultLoad().BeatInterval, ObserveInterval: time.Second, WarmUp: warmUp,
+		},
+		Plan: append(plan, At(triedUntil, Heal())), // the schedule must leave time for the latest trial
+		Bounds: history.Bounds{
+			Converge: tightBounds.Converge, Detect: tightBounds.Converge, Sync: 3 * time.Second,
+			MinOperations: fewOperations,
+		},
+		Expect: Expect{
+			verdict.Linearizable: verdict.Holds, verdict.Durable: verdict.Holds, verdict.AsWritten: verdict.Holds,
+			verdict.Available: verdict.Holds, verdict.Exercised: verdict.Holds,
+		},
+	}).WithoutRollCallProbes()
+	s.Plan = plan
+	s.Load.Lulls = []model.Lull{{From: triedUntil}}
+	s.Cluster.StartWithin = 0 // a fault cannot wait for a call of a node that has not started
+	return Trial{Scenario: s}
+}
 
 // atEachPlace returns the trials at the latest call of each site that changes a disk.
 func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 	latest := map[string]Site{}
 	for _, site := range sites {
-		site.Times = slices.DeleteFunc(slices.Clone(site.Times), func(at time.Duration) bool { return !survey.isFree(at) })
-		call, _, _ := Parameters{Call: site.Call}.CallSite()
-		if call == SendCall || len(site.Times) == 0 {
+		site.Times = slices.DeleteFunc(slices.Clone(site.Times), survey.hasNoRoomAt)
+		if callOf(site) == SendCall || len(site.Times) == 0 {
 			continue
 		}
 		site.Times = site.Times[len(site.Times)-1:]
@@ -83,53 +96,105 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 			latest[site.Call] = site
 		}
 	}
+	goesOnAt := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
-		trials = append(trials, atPlace(survey, latest[name])...)
-	}
-	return trials
-}
-
-// isFree reports whether a survey leaves room for the steps of a trial at a time.
-func (s Scenario) isFree(at time.Duration) bool {
-	waits := func(step Step) bool { // it runs the machines until a write comes
-		return step.Fault.Kind.Has(run.DuringWrite) && step.At <= at && at <= step.At+2*time.Second
-	}
-	return at+restartDelay < s.Plan[len(s.Plan)-1].At && !slices.ContainsFunc(s.Plan, waits)
-}
-
-// atPlace returns the trials at one call.
-func atPlace(survey Scenario, site Site) (trials []Trial) {
-	node := Node(site.Node)
-	at := max(site.Times[0]-1, 0).Truncate(time.Microsecond)
-	call, _, _ := Parameters{Call: site.Call}.CallSite()
-	where := call
-	if source := site.Source(); len(source) > 0 {
-		where += " in " + strings.Join(source[:min(len(source), 2)], " from ")
-	}
-	add := func(what string, fault Fault, then ...Fault) {
-		steps := Plan{At(at, fault)}
-		for _, f := range then {
-			steps = append(steps, At(at+restartDelay, f))
+		site := latest[name]
+		node := Node(site.Node)
+		for _, survives := range survivalsAfter(callOf(site), survey.Cluster.Disk) {
+			cut := CrashAfterCall(node, site.Call)
+			cut.Delay = time.Millisecond
+			cut.Survives = survives
+			what := "loses power, and of its unsynced changes " + survives.Words()
+			restart := []Fault{Restart(node)}
+			if survives == run.SurviveNothing { // no peer's memory may hide what the disks have lost
+				what = "and its peers lose power, and all that they have not synced"
+				restart = slices.Concat(survey.crashesOfOthers(site.Node), []Fault{Restart(Victims)})
+			}
+			trials = append(trials, survey.trialAt(site, what, cut, restart...))
 		}
-		s := survey.withSteps(steps)
-		s.Claim = fmt.Sprintf("The cluster recovers if %s, at the %s.", fmt.Sprintf(what, NodeName(site.Node)), where)
-		trials = append(trials, Trial{Places: []string{site.Call}, Site: site, Scenario: s})
+		fail := FailCall(node, site.Call)
+		trials = append(trials, survey.trialAt(site, "gets an I/O error and is restarted", fail,
+			DiskRepair(node), Kill(node), Restart(node)))
+		// A restart would hide that a node is stuck. How it goes on depends little on its outer callers.
+		if handler := callOf(site) + nearestCallers(site); !goesOnAt[handler] {
+			goesOnAt[handler] = true
+			trials = append(trials, survey.trialAt(site, "gets an I/O error", fail, DiskRepair(node), Restart(node)))
+		}
 	}
-	cut := CrashAfterCall(node, site.Call)
-	cut.Delay = time.Millisecond
-	add("%s loses power", cut, Restart(node))
-	add("%s gets an I/O error", FailCall(node, site.Call), DiskRepair(node), Kill(node), Restart(node))
 	return trials
 }
 
-// withSteps returns the scenario with further steps. All faults after the first of them are optional, since their
-// targets may be down.
-func (s Scenario) withSteps(steps Plan) Scenario {
-	s.Plan = slices.Concat(s.Plan, steps)
-	slices.SortStableFunc(s.Plan, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
-	first := slices.IndexFunc(s.Plan, func(step Step) bool { return step.Fault.Call != "" })
-	for i := first + 1; i < len(s.Plan); i++ {
-		s.Plan[i].Fault.Optional = !s.Plan[i].Fault.Kind.Ends()
+// hasNoRoomAt reports whether the steps of a trial cannot be added to a survey at a time.
+func (s Scenario) hasNoRoomAt(at time.Duration) bool {
+	isWaiting := func(step Step) bool {
+		return step.Fault.Kind.Has(run.DuringWrite) && step.At <= at && at <= step.At+tornWithin
 	}
-	return s
+	return at+restartDelay > s.lastFault()+afterSteps || slices.ContainsFunc(s.Plan, isWaiting)
+}
+
+// survivalsAfter returns what may survive a power cut just after a call. It leaves out what gives the same disk as a
+// cut at an earlier or a later call: only a write can be torn, and only a write or a sync adds to what can be lost.
+func survivalsAfter(call string, disk Disk) []run.Survival {
+	switch {
+	case call == "write":
+		return []run.Survival{run.SurviveNothing, run.SurviveTorn}
+	case call == "sync":
+		return []run.Survival{run.SurviveNothing}
+	case disk != StrictDisk:
+		return []run.Survival{run.SurviveEverything}
+	case call == "create":
+		return []run.Survival{run.SurviveNames}
+	}
+	return []run.Survival{run.SurviveNames, run.SurviveEverything}
+}
+
+// crashesOfOthers returns the faults that cut the power of all other members.
+func (s Scenario) crashesOfOthers(node int) (faults []Fault) {
+	for number := 1; number <= s.Cluster.Nodes; number++ {
+		if number != node {
+			crash := Crash(Node(number))
+			crash.Survives = run.SurviveNothing
+			faults = append(faults, crash)
+		}
+	}
+	return faults
+}
+
+// trialAt returns the survey with a fault at the call of a site, and with the faults that follow it. Of these, the
+// crashes come at once. what says what happens to the node.
+func (s Scenario) trialAt(site Site, what string, fault Fault, then ...Fault) Trial {
+	at := max(site.Times[0]-1, 0).Truncate(time.Microsecond)
+	before := len(slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return step.At > site.Times[0] }))
+	if before > 0 { // a restart makes its first calls at once
+		at = max(at, s.Plan[before-1].At)
+	}
+	var later Plan
+	for _, f := range then {
+		if f.Kind.Has(run.CutsPower) {
+			later = append(later, At(at, f))
+		} else {
+			later = append(later, At(at+restartDelay, f))
+		}
+	}
+	later = append(later, s.Plan[before:]...)
+	slices.SortStableFunc(later, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
+	for i := range later {
+		later[i].Fault.Optional = !later[i].Fault.Kind.Ends() // its target may be down
+	}
+	s.Plan = slices.Concat(s.Plan[:before], Plan{At(at, fault)}, later)
+	s.Claim = fmt.Sprintf("The cluster recovers if, at the %s in %s, %s %s.", callOf(site), nearestCallers(site),
+		NodeName(site.Node), what)
+	return Trial{Places: []string{site.Call}, Site: site, Scenario: s}
+}
+
+// callOf returns the kind of a site's call, such as "sync".
+func callOf(site Site) string {
+	call, _, _ := strings.Cut(site.Call, " ")
+	return call
+}
+
+// nearestCallers returns the innermost functions of a site, with their lines.
+func nearestCallers(site Site) string {
+	source := site.Source()
+	return cmp.Or(strings.Join(source[:min(len(source), 2)], " from "), "the standard library")
 }

@@ -18,6 +18,8 @@ type Faults struct {
 	SyncLies float64
 	// A sync takes SyncTakes plus a random time up to SyncVaries.
 	SyncTakes, SyncVaries time.Duration
+	// Survives, if set, decides what a Crash leaves, instead of its Tail.
+	Survives Survival
 }
 
 // chances returns the probabilities with their labels.
