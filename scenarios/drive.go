@@ -112,7 +112,8 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	}
 	if scenario.Command == "" {
 		listed, _ := Find(scenario.Name)
-		if listed.Load.Protocol != scenario.Load.Protocol && !scenario.Varied.Sets(protocolField) {
+		_, isTrial := listed.Family()
+		if listed.Load.Protocol != scenario.Load.Protocol && !isTrial && !scenario.Varied.Sets(protocolField) {
 			words = append(words, "--protocol", string(scenario.Load.Protocol))
 		}
 		if scenario.Profiles[0] == Nacos1 {

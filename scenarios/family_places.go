@@ -45,7 +45,7 @@ func everyPlace() Family {
 // diskSurveys returns short runs that reach the code for the disk: the first start, elections, snapshots, compaction,
 // recovery and a rejoin. The first survey that reaches a place gets it, so those with more data at stake come first.
 func diskSurveys() []Trial {
-	const from = warmUp + 3*time.Second
+	const from = forming + 4*time.Second
 	return []Trial{
 		diskSurvey("a shutdown", At(from, Terminate(Follower)), At(from+2*time.Second, Restart(Victims))),
 		diskSurvey("a failover", At(from, Isolate(Leader)), At(from+4*time.Second, Heal())),
@@ -65,7 +65,7 @@ func diskSurvey(of string, plan ...Step) Trial {
 		Load: model.Load{
 			PersistentClients: 3, PersistentServices: 1, OperationsPerSecond: 12, ReadShare: 0.2,
 			ReadModes: []model.ReadMode{model.ReadLinearizable}, Timeout: time.Second,
-			BeatInterval: defaultLoad().BeatInterval, ObserveInterval: time.Second, WarmUp: warmUp,
+			BeatInterval: defaultLoad().BeatInterval, ObserveInterval: time.Second, WarmUp: forming,
 		},
 		Plan: append(plan, At(triedUntil, Heal())), // the schedule must leave time for the latest trial
 		Bounds: history.Bounds{
@@ -102,7 +102,7 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 		node := Node(site.Node)
 		for _, survives := range survivalsAfter(callOf(site), survey.Cluster.Disk) {
 			cut := CrashAfterCall(node, site.Call)
-			cut.Delay = time.Millisecond
+			cut.Delay = restartDelay / 2 // a sync takes some time
 			cut.Survives = survives
 			what := "loses power, and of its unsynced changes " + survives.Words()
 			restart := []Fault{Restart(node)}

@@ -27,13 +27,20 @@ const (
 	passed severity = iota
 	knownFailure
 	undecided
+	// onlyAsserted says less than harm to clients, which a later trial may show.
+	onlyAsserted
 	failed
 )
 
 func severityOf(r Result) severity {
+	showsHarm := func(v verdict.Verdict) bool {
+		return !v.AsExpected() && v.Outcome != verdict.Undecided && v.Property != verdict.Asserted
+	}
 	switch code := r.ExitCode(); {
-	case code == exit.Unexpected:
+	case slices.ContainsFunc(r.Verdicts, showsHarm):
 		return failed
+	case code == exit.Unexpected:
+		return onlyAsserted
 	case code != exit.OK:
 		return undecided
 	case slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Known }):
@@ -47,7 +54,7 @@ type tallier struct {
 	run.Tally
 	// kept holds the trials that get a folder.
 	kept []outcome
-	// failures counts the failed trials. Undecided ones do not stop a family, since a failure may follow.
+	// failures counts the failed trials. Less severe ones do not stop a family, since a failure may follow.
 	failures int
 	// done and all are simulated times, for the progress.
 	done, all time.Duration

@@ -19,6 +19,11 @@ type Member struct {
 
 // Members returns the members of a family that a system can run, fitted to it.
 func Members(d system.Description, f scenarios.Family) (members []Member, _ error) {
+	var ignored []run.Omission
+	if d.Clients.Protocol != "" {
+		d.Clients.Protocol = ""
+		ignored = []run.Omission{{Kind: run.NotApplied, What: "--protocol", Why: "a family has its own clients"}}
+	}
 	for _, trial := range f.Members() {
 		if trial.Timed != nil {
 			trial.Scenario = trial.Timed(timingOf(d, trial.Scenario))
@@ -40,7 +45,7 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 			omitted = append(omitted, describeHarshSettings(fitted)...)
 		}
 		trial.Scenario = fitted
-		members = append(members, Member{trial, append(extras, omitted...)})
+		members = append(members, Member{trial, slices.Concat(ignored, extras, omitted)})
 	}
 	return members, nil
 }
