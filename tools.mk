@@ -24,7 +24,7 @@ help-all: help
 .PHONY: test-slow test-race test-standard lint
 .PHONY: released-examples baseline conformance examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
-.PHONY: ci-checks ci-regress ci-claims ci-standard ci-engines
+.PHONY: ci-checks ci-families ci-regress ci-claims ci-standard ci-engines
 
 ACTIONLINT := $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
@@ -133,7 +133,9 @@ test-modules: ## run the tests of the other modules in this repository (MODULES=
 # jobs, so that its result does not depend on the speed of the computer. Without a stamp, build/muster is not linked
 # again while a test runs it.
 size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
-ci-checks: lint released-examples ci-engines ci-regress ci-claims ci-standard
+ci-checks: lint released-examples ci-engines ci-families ci-regress ci-claims ci-standard
+ci-families:
+	$(MAKE) simulate SCENARIO='every-place every-message every-pair' SEEDS=$(call size,1,4) OUT=build/families stamp=
 ci-regress:
 	$(MAKE) regress CASES=$(call size,4,20) JOBS=2 FOR=2h stamp=
 ci-claims:

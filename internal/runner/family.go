@@ -71,7 +71,13 @@ func (r Runner) family(ctx context.Context, j scenarios.Job) Result {
 	if err != nil {
 		return Result{Job: j, Err: err}
 	}
-	t := tallier{Tally: run.Tally{Format: run.TallyFormat, Claim: e.family.Claim, Unit: e.family.Unit, Members: e.hash()}}
+	return e.tally(ctx, j)
+}
+
+// tally makes all trials, and stores what came of them in the job's folder.
+func (e expansion) tally(ctx context.Context, j scenarios.Job) Result {
+	var t tallier
+	t.Tally = run.Tally{Format: run.TallyFormat, Claim: e.family.Claim, Unit: e.family.Unit, Members: e.hash()}
 	members := t.try(ctx, e, j, e.asTrials())
 	if e.family.Branches != nil {
 		t.try(ctx, e, j, e.branches(members))
@@ -140,7 +146,9 @@ func (t *tallier) atPlaces(of trial, change func(*run.Place)) {
 }
 
 // keep makes failed trials again, with folders, and stores the tally. Without any, it makes the first member again.
-func (e expansion) keep(ctx context.Context, j scenarios.Job, tally run.Tally, failures []outcome, first outcome) Result {
+func (e expansion) keep(
+	ctx context.Context, j scenarios.Job, tally run.Tally, failures []outcome, first outcome,
+) Result {
 	for i, o := range failures {
 		folder := "."
 		if i > 0 {
