@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/spelling"
 )
 
 // Fault is a fault as a scenario states it, with roles for targets. Build one with a function such as [Isolate] or
@@ -75,6 +76,8 @@ type Parameters struct {
 	Call string `json:"call,omitempty"`
 	// Files limits a bit-rot to the files whose paths within the data folder begin with it: "member/wal/".
 	Files string `json:"files,omitempty"`
+	// Survives decides which unsynced changes outlast a crash.
+	Survives run.Survival `json:"survives,omitempty"`
 	// Weight is the value of a set-weight, and Threshold that of a set-threshold. Each may be 0, and is otherwise nil.
 	Weight    *float64 `json:"weight,omitempty"`
 	Threshold *float64 `json:"threshold,omitempty"`
@@ -289,7 +292,7 @@ func (f Fault) validateManner(kind run.Fault) error {
 		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
 	}
 	for _, parameter := range []run.Parameter{
-		run.ParameterCall, run.ParameterFiles, run.ParameterWeight, run.ParameterThreshold,
+		run.ParameterCall, run.ParameterFiles, run.ParameterSurvives, run.ParameterWeight, run.ParameterThreshold,
 	} {
 		if !f.omits(parameter) && !slices.Contains(slices.Concat(kind.Required, kind.Optional), parameter) {
 			return fmt.Errorf("%s cannot have %q; leave it out, or choose a kind that takes it", f.Kind, parameter)
@@ -302,7 +305,7 @@ func (f Fault) validateManner(kind run.Fault) error {
 func (f Fault) omits(parameter run.Parameter) bool {
 	return map[run.Parameter]bool{
 		run.ParameterShare: f.Share == 0, run.ParameterDelay: f.Delay == 0, run.ParameterSite: f.Site == "",
-		run.ParameterCall: f.Call == "", run.ParameterFiles: f.Files == "",
+		run.ParameterCall: f.Call == "", run.ParameterFiles: f.Files == "", run.ParameterSurvives: f.Survives == "",
 		run.ParameterWeight: f.Weight == nil, run.ParameterThreshold: f.Threshold == nil,
 	}[parameter]
 }
@@ -346,6 +349,8 @@ func (f Fault) check(parameter run.Parameter) error {
 		return fmt.Errorf("weight must be 0 or more, got %v", *f.Weight)
 	case parameter == run.ParameterThreshold && !(*f.Threshold >= 0):
 		return fmt.Errorf("threshold must be 0 to 1, got %v", *f.Threshold)
+	case parameter == run.ParameterSurvives && !slices.Contains(run.Survivals, f.Survives):
+		return fmt.Errorf("unknown survives %q: %s", f.Survives, spelling.Hint(f.Survives, run.Survivals))
 	case parameter == run.ParameterSite:
 		return f.checkSites()
 	case parameter == run.ParameterCall:

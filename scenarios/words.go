@@ -52,6 +52,10 @@ func describe(injection Injection, words map[string]string) string {
 	if injection.Files != "" {
 		files = " of " + injection.Files + "*"
 	}
+	survives := ""
+	if injection.Survives != "" {
+		survives = " (" + injection.Survives.Words() + ")"
+	}
 	var clients []string
 	for _, operation := range injection.Operations {
 		clients = append(clients, operation.Target)
@@ -66,7 +70,7 @@ func describe(injection Injection, words map[string]string) string {
 		"{share}", percent(injection.Share), "{rate}", fmt.Sprint(injection.Rate),
 		"{room}", fmt.Sprint(injection.Room),
 		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
-		"{call}", injection.Call, "{messages}", messageWords(injection.Parameters), "{files}", files,
+		"{call}", injection.Call, "{messages}", messageWords(injection.Parameters), "{files}", files, "{survives}", survives,
 		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Parameters),
 	).Replace(injection.Kind.Fault().Words)
 }

@@ -479,6 +479,9 @@ var notes = withObjectives(map[string]note{
 	"plan.fault.term":      {says: "The failpoint's expression, such as `return(true)`."},
 	"plan.fault.call": {says: "The system call that the fault waits for, such as `rename`, " +
 		"`sync in storage.(*Log).Append` or `send to port 8848 (POST)`."},
+	"plan.fault.survives": {
+		says: "Which unsynced changes outlast a crash: `nothing`; only the `names` of files; those and `torn` data; or " +
+			"`everything`. By default the disk and the seed decide."},
 	"plan.fault.files": {
 		says: "Limits a `bit-rot` to the files whose paths within the data folder begin with this."},
 	"plan.fault.weight":    {says: "The weight that a `set-weight` gives. It may be 0."},

@@ -23,6 +23,12 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	name := m.Name()
 	kept := fault.KeptOn(name)
 	diskFaults := m.Disk().Faults()
+	if fault.Survives != "" {
+		crashing := diskFaults
+		crashing.Survives = disk.Survival(fault.Survives)
+		m.Disk().SetFaults(crashing)
+		defer m.Disk().SetFaults(diskFaults)
+	}
 	switch fault.Kind.Effects() {
 	case run.IgnoresQueries:
 		s.setResolver(m, network.ResolverSilent)
