@@ -37,7 +37,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 			RandomPhases: true, WarmUp: warmUp, Stop: stop, Lulls: lullsBetween(plan),
 			Scripted: scripts, Silences: []model.Silence{silence},
 			Servers: 3, Outages: []model.Outage{{Server: 1, From: stable}, {Server: 2, From: stable, For: outage}},
-			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: 2 * time.Second, CanaryAt: stable},
+			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: 2 * time.Second, CanaryAt: stop},
 		},
 		Plan:   plan,
 		Lasts:  stop + bounds.Sync + pairWatch,
@@ -76,6 +76,7 @@ func withAllFeatures(s Scenario, timing Timing) Scenario {
 	s.Plan = append(s.Plan, At(s.Load.Stop, Restart(Victims))) // a leak shows only without faults
 	s.Load.Lulls = append(s.Load.Lulls, model.Lull{From: s.Load.Stop, For: timing.Converge - pairWatch})
 	s.Load.Stop += timing.Converge + pairWatch
+	v.CanaryAt = s.Load.Stop
 	s.Lasts += timing.Converge + pairWatch
 	s.Expect = s.Expect.With(Expect{
 		verdict.Services: verdict.Holds, verdict.Released: verdict.Holds, verdict.Unblocked: verdict.Holds,
@@ -150,14 +151,19 @@ func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted)
 	return append(all, atEachOwner("alternates", model.HTTP, lasting...)...)
 }
 
-// visitors returns clients that connect during the first fault of a round, and so have state that it has shaped. They
-// hang up in the next round.
+// visitors returns clients that connect during a fault, and so have state that it has shaped. They hang up when the
+// next ones come. The last ones come just before the last fault ends, and stay.
 func visitors(rounds []Plan) (all []model.Scripted) {
 	const inside = 1500 * time.Millisecond
-	for i, round := range rounds {
-		actions := []model.Action{does(round[0].At+inside, model.Register)}
-		if i+1 < len(rounds) {
-			actions = append(actions, hangsUp(rounds[i+1][0].At+inside))
+	var arrivals []time.Duration
+	for _, round := range rounds[:len(rounds)-1] {
+		arrivals = append(arrivals, round[0].At+inside)
+	}
+	arrivals = append(arrivals, rounds[len(rounds)-1].expanded().lastTime()-inside)
+	for i, at := range arrivals {
+		actions := []model.Action{does(at, model.Register)}
+		if i+1 < len(arrivals) {
+			actions = append(actions, hangsUp(arrivals[i+1]))
 		}
 		all = append(all, atEachOwner(fmt.Sprintf("visitor-%d", i+1), model.GRPC, actions...)...)
 	}
