@@ -87,7 +87,9 @@ func diskSurvey(of string, plan ...Step) Trial {
 func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 	latest := map[string]Site{}
 	for _, site := range sites {
-		site.Times = slices.DeleteFunc(slices.Clone(site.Times), survey.hasNoRoomAt)
+		site.Times = slices.DeleteFunc(slices.Clone(site.Times), func(at time.Duration) bool {
+			return !survey.canAimAt(callOf(site), at)
+		})
 		if callOf(site) == SendCall || len(site.Times) == 0 {
 			continue
 		}
@@ -124,12 +126,15 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 	return trials
 }
 
-// hasNoRoomAt reports whether the steps of a trial cannot be added to a survey at a time.
-func (s Scenario) hasNoRoomAt(at time.Duration) bool {
-	isWaiting := func(step Step) bool {
+// canAimAt reports whether a trial can hit a call of a survey. It cannot if the call ends within a step.
+func (s Scenario) canAimAt(call string, at time.Duration) bool {
+	contains := func(step Step) bool {
+		if step.Fault.Kind.Has(run.Terminates) { // the program runs until it first waits
+			return at == step.At && call != "sync"
+		}
 		return step.Fault.Kind.Has(run.DuringWrite) && step.At <= at && at <= step.At+tornWithin
 	}
-	return at+restartDelay > s.lastFault()+afterSteps || slices.ContainsFunc(s.Plan, isWaiting)
+	return at+restartDelay <= s.lastFault()+afterSteps && !slices.ContainsFunc(s.Plan, contains)
 }
 
 // survivalsAfter returns what may survive a power cut just after a call. It leaves out what gives the same disk as a
@@ -164,7 +169,11 @@ func (s Scenario) crashesOfOthers(node int) (faults []Fault) {
 // crashes come at once. what says what happens to the node.
 func (s Scenario) trialAt(site Site, what string, fault Fault, then ...Fault) Trial {
 	at := max(site.Times[0]-1, 0).Truncate(time.Microsecond)
-	before := len(slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return step.At > site.Times[0] }))
+	before := len(slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
+		beginsCall := step.At == site.Times[0] && step.Fault.Kind.Has(run.Terminates)
+		mustBeArmed := beginsCall && !fault.Kind.Has(run.CutsPower) // a crash would wait for the call
+		return step.At > site.Times[0] || mustBeArmed
+	}))
 	if before > 0 { // a restart makes its first calls at once
 		at = max(at, s.Plan[before-1].At)
 	}
