@@ -19,11 +19,11 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	bounds := tightBounds.OrDefaults()
 	plan := slices.Concat(rounds...).expanded()
 	stable := plan.lastTime() + timing.Converge + time.Second
-	scripts := slices.Concat(oldClients(plan, stable), oppositeWriters(rounds, stable), visitors(rounds))
+	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
+	scripts := slices.Concat(oldClients(plan, stable), oppositeWriters(rounds, stable), visitors(rounds, expired))
 	for i := range scripts {
 		scripts[i].Number = i + 1
 	}
-	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
 	silence := model.Silence{Client: 1, From: plan.lastTime() + time.Second}
 	plan = append(plan, At(expired, Kill(Leader))) // the leader has a vote, and each other node is now needed
 	stop := expired + timing.Converge
@@ -110,17 +110,21 @@ func atEachOwner(name string, protocol model.Protocol, actions ...model.Action) 
 	return all
 }
 
+// registersAgain returns an action that registers an instance again, with other values.
+func registersAgain(at time.Duration) model.Action {
+	return model.Action{At: at, Do: model.Register, Weight: 2, Version: "changed"}
+}
+
 // oldClients returns clients that register before the faults. Some die just before the first one. The others change
 // nothing until the last one is over. They then die, or change their instance and leave once the cluster is stable.
 func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
 	diesBefore := does(plan[0].At-time.Second, model.ClientSilent)
 	diesAfter := does(plan.lastTime()+time.Second, model.ClientSilent)
-	changes := model.Action{At: stable, Do: model.Register, Weight: 2, Version: "changed"}
 	leaves := does(stable+2*pairObserveInterval, model.Deregister)
 	for _, protocol := range []model.Protocol{model.HTTP, model.GRPC} {
 		all = slices.Concat(all, atEachOwner("dies-before", protocol, registers, diesBefore),
 			atEachOwner("dies-after", protocol, registers, diesAfter),
-			atEachOwner("leaves", protocol, registers, changes, leaves))
+			atEachOwner("leaves", protocol, registers, registersAgain(stable), leaves))
 	}
 	return all
 }
@@ -152,8 +156,9 @@ func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted)
 }
 
 // visitors returns clients that connect during a fault, and so have state that it has shaped. They hang up when the
-// next ones come. The last ones come just before the last fault ends, and stay.
-func visitors(rounds []Plan) (all []model.Scripted) {
+// next ones come. The last ones come just before the last fault ends. They change their instances after the
+// leader's death, so that a copy of a lost connection differs from its successor.
+func visitors(rounds []Plan, leaderDies time.Duration) (all []model.Scripted) {
 	const inside = 1500 * time.Millisecond
 	var arrivals []time.Duration
 	for _, round := range rounds[:len(rounds)-1] {
@@ -164,6 +169,8 @@ func visitors(rounds []Plan) (all []model.Scripted) {
 		actions := []model.Action{does(at, model.Register)}
 		if i+1 < len(arrivals) {
 			actions = append(actions, hangsUp(arrivals[i+1]))
+		} else {
+			actions = append(actions, registersAgain(leaderDies+2*inside))
 		}
 		all = append(all, atEachOwner(fmt.Sprintf("visitor-%d", i+1), model.GRPC, actions...)...)
 	}
