@@ -77,7 +77,9 @@ func withAllFeatures(s Scenario, timing Timing) Scenario {
 	s.Load.Lulls = append(s.Load.Lulls, model.Lull{From: s.Load.Stop, For: timing.Converge - pairWatch})
 	s.Load.Stop += timing.Converge + pairWatch
 	v.CanaryAt = s.Load.Stop
-	s.Lasts += timing.Converge + pairWatch
+	// The other clients have left the restarted node, and may never try it again.
+	s.Load.RollCalls = []model.RollCall{{From: s.Load.Stop - pairWatch + rollCallMargin, Wait: s.rollCallWait()}}
+	s.Lasts = s.finalRollCall().From + s.rollCallLength(false)
 	s.Expect = s.Expect.With(Expect{
 		verdict.Services: verdict.Holds, verdict.Released: verdict.Holds, verdict.Unblocked: verdict.Holds,
 	})
