@@ -58,6 +58,8 @@ type Trial struct {
 	scenarios.Trial
 	// Survey is the claim of the member from whose run it branches. It is empty for a member.
 	Survey string
+	// Failed is set for a member that has no branches because its survey has not passed.
+	Failed bool
 }
 
 // Trials returns the trials of a family with a seed: the members, and then their branches. It runs the members if the
@@ -71,17 +73,19 @@ func (r Runner) Trials(ctx context.Context, f scenarios.Family, seed uint64, sur
 		return survey != "" && m.Scenario.Claim != survey
 	})
 	all := e.asTrials()
+	hasFailed := make([]bool, len(e.members))
 	if e.family.Branches != nil {
 		surveys := slices.Collect(e.run(ctx, all, func() bool { return false }))
 		for _, survey := range surveys {
 			if survey.Err != nil {
 				return nil, survey.Err
 			}
+			hasFailed[survey.member] = !survey.Judged || severityOf(survey.Result) > knownFailure
 		}
 		all = append(all, e.branches(surveys)...)
 	}
 	for _, t := range all {
-		fitted := Trial{Trial: t.Trial}
+		fitted := Trial{Trial: t.Trial, Failed: hasFailed[t.member]}
 		if t.isBranch {
 			fitted.Survey = e.members[t.member].Scenario.Claim
 		}
