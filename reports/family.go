@@ -15,7 +15,10 @@ import (
 // only for the verdicts of all trials, and the tally takes the place of its figures.
 
 // isPassedFamily reports whether the result is that of a family in which every trial has passed.
-func (r Result) isPassedFamily() bool { return r.Tally != nil && len(r.Tally.Failures) == 0 }
+func (r Result) isPassedFamily() bool {
+	stillPasses := !r.failed() && !r.Unchecked() // its run may have been judged again
+	return r.Tally != nil && len(r.Tally.Failures) == 0 && stillPasses
+}
 
 // asFamily returns the result without what is true of one trial only. It does not change other results.
 func (r Result) asFamily() Result {

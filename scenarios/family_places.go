@@ -98,7 +98,7 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 			latest[site.Call] = site
 		}
 	}
-	goesOnAt := map[string]bool{}
+	isContinuedAt := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		site := latest[name]
 		node := Node(site.Node)
@@ -117,9 +117,9 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 		fail := FailCall(node, site.Call)
 		trials = append(trials, survey.trialAt(site, "gets an I/O error and is restarted", fail,
 			DiskRepair(node), Kill(node), Restart(node)))
-		// A restart would hide that a node is stuck. How it goes on depends little on its outer callers.
-		if handler := callOf(site) + nearestCallers(site); !goesOnAt[handler] {
-			goesOnAt[handler] = true
+		// A restart would hide that a node is stuck. How it continues depends little on its outer callers.
+		if handler := callOf(site) + nearestCallers(site); !isContinuedAt[handler] {
+			isContinuedAt[handler] = true
 			trials = append(trials, survey.trialAt(site, "gets an I/O error", fail, DiskRepair(node), Restart(node)))
 		}
 	}

@@ -78,17 +78,23 @@ func (r Runner) family(ctx context.Context, j scenarios.Job) Result {
 func (e expansion) tally(ctx context.Context, j scenarios.Job) Result {
 	var t tallier
 	t.Tally = run.Tally{Format: run.TallyFormat, Claim: e.family.Claim, Unit: e.family.Unit, Members: e.hash()}
+	t.Inapplicable = len(e.family.Members()) - len(e.members)
 	members := t.try(ctx, e, j, e.asTrials())
 	if e.family.Branches != nil {
+		t.FailedSurveys = len(slices.DeleteFunc(slices.Clone(members), func(o outcome) bool {
+			return severityOf(o.Result) <= knownFailure
+		}))
 		t.try(ctx, e, j, e.branches(members))
 	}
-	if err := cmp.Or(ctx.Err(), t.err); err != nil {
+	if err := ctx.Err(); err != nil {
 		return Result{Job: j, Err: err}
 	}
 	slices.SortStableFunc(t.kept, func(a, b outcome) int {
 		return cmp.Compare(severityOf(b.Result), severityOf(a.Result))
 	})
-	return e.keep(ctx, j, t.Tally, t.kept[:min(len(t.kept), maxFailures)], members[0])
+	result := e.keep(ctx, j, t.Tally, t.kept[:min(len(t.kept), maxFailures)], members[0])
+	result.Err = cmp.Or(t.err, result.Err)
+	return result
 }
 
 // try runs trials and counts them. It returns the outcomes of the members among them.
@@ -116,19 +122,21 @@ func (t *tallier) try(ctx context.Context, e expansion, j scenarios.Job, trials 
 }
 
 func (t *tallier) count(o outcome) {
-	t.err = o.Err
+	if o.Err != nil {
+		t.err = fmt.Errorf("trying %q: %w", o.Scenario.Claim, o.Err)
+	}
 	t.Runs++
-	severity := severityOf(o.Result)
+	rank := severityOf(o.Result)
 	t.atPlaces(o.trial, func(p *run.Place) {
 		p.Made++
-		if severity > knownFailure {
+		if rank > knownFailure {
 			p.Failed++
 		}
 	})
-	if severity == failed {
+	if rank == failed {
 		t.failures++
 	}
-	if severity > passed {
+	if rank > passed {
 		t.kept = append(t.kept, o)
 	}
 }
@@ -168,12 +176,13 @@ func (e expansion) keep(
 			again := further.one(ctx, e.job(failures[i], run.Folder(j.Folder.Path(tally.Failures[i].Folder))))
 			result.Err = errors.Join(result.Err, again.Err)
 		}
-		if result.Judged && result.Run.TraceHash != first.Run.TraceHash {
+		repeats := result.Run.TraceHash == first.Run.TraceHash && result.ExitCode() == first.ExitCode()
+		if result.Judged && result.Err == nil && !repeats {
 			result.Err = errors.Join(result.Err, fmt.Errorf("a trial did not repeat exactly: %s", first.Scenario.Claim))
 		}
-		if result.Judged {
+		if result.Judged && result.Err == nil { // without a tally, the next command runs the family again
 			result.Tally = &tally
-			result.Err = errors.Join(result.Err, j.Folder.WriteJSON(run.TallyFile, tally))
+			result.Err = j.Folder.WriteJSON(run.TallyFile, tally)
 		}
 		result.Job = j
 		if e.Done != nil {

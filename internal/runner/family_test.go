@@ -25,7 +25,6 @@ func smallFamily(failing ...int) scenarios.Family {
 		s.Load.ObserveInterval = time.Second
 		s.Load.Stop = 5 * time.Second
 		s.Lasts = 30 * time.Second
-		s.Load.Lulls = nil
 		s.Bounds.Converge = 5 * time.Second
 		s.Bounds.MinOperations = 1
 		s.Plan = scenarios.Plan{scenarios.At(3*time.Second, scenarios.ClockOffset(scenarios.Node(1), time.Second))}
@@ -86,4 +85,18 @@ func TestAFamilyKeepsOnlyItsFirstFailures(t *testing.T) {
 	require.Equal(t, exit.OK, passed.ExitCode())
 	require.Equal(t, "5 of 5 places tried, in 7 runs", passed.Tally.String())
 	require.NoDirExists(t, folder.Path(run.TrialsFolder), "the failures of the earlier result are gone")
+}
+
+func TestAFailedSurveyIsNotHidden(t *testing.T) {
+	slow.Test(t, "it makes 8 runs")
+	family := smallFamily()
+	members := family.Members()
+	members[0].Scenario.Expect[verdict.Scoped] = verdict.Violated
+	family.Members = func() []scenarios.Trial { return members }
+	e, err := Runner{System: runnertest.Own(t)}.fit(t.Context(), family, 1)
+	require.NoError(t, err)
+	result := e.tally(t.Context(), scenarios.Job{Seed: 1, Folder: run.Folder(t.TempDir())})
+	require.Equal(t, exit.Unexpected, result.ExitCode())
+	require.Equal(t, "5 of 5 places tried, in 7 runs; not counted: those of 1 survey that did not pass",
+		result.Tally.String())
 }

@@ -30,9 +30,13 @@ type Tally struct {
 	// Runs counts the trials that were made.
 	Runs int `json:"runs"`
 	// Stopped is set if the family ended early, after several failures.
-	Stopped  bool          `json:"stopped,omitempty"`
-	Places   []Place       `json:"places"`
-	Failures []FailedTrial `json:"failures,omitempty"`
+	Stopped bool `json:"stopped,omitempty"`
+	// Inapplicable counts the members that the system cannot run.
+	Inapplicable int `json:"inapplicable,omitempty"`
+	// FailedSurveys counts the surveys that did not pass. Places lacks what only they would have reached.
+	FailedSurveys int           `json:"failed_surveys,omitempty"`
+	Places        []Place       `json:"places"`
+	Failures      []FailedTrial `json:"failures,omitempty"`
 }
 
 // Place is something that a family tries, such as a call site.
@@ -62,6 +66,12 @@ func (t Tally) Tried() int {
 // String returns a text such as "212 of 212 places tried, in 530 runs".
 func (t Tally) String() string {
 	text := fmt.Sprintf("%d of %d %s tried, in %s", t.Tried(), len(t.Places), t.Unit, words.Counted(t.Runs, "run"))
+	if t.Inapplicable > 0 {
+		text += "; " + words.Plural(t.Inapplicable, "run does not apply", "runs do not apply")
+	}
+	if t.FailedSurveys > 0 {
+		text += "; not counted: those of " + words.Counted(t.FailedSurveys, "survey") + " that did not pass"
+	}
 	if t.Stopped {
 		text += "; stopped after several failures"
 	}

@@ -65,6 +65,10 @@ func recordKnown(folder run.Folder, known run.Known) error {
 	if err != nil || r.Known.Equal(known) {
 		return err
 	}
+	if tally, _ := folder.ReadTally(); tally != nil && len(tally.Failures) > 0 { // checking reports a damaged one
+		return fmt.Errorf("%s holds only some runs of a family, so --known cannot judge it again; run %s", folder,
+			withKnown(r.Replay, known))
+	}
 	if err := folder.Intact(r); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"muster/checker/applications"
 	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
 	"muster/model/run"
 	"muster/scenarios"
@@ -21,6 +22,8 @@ type task struct {
 	SettingsFlag string `json:"settings_flag,omitempty"`
 	// ApplicationFiles is a hash, so that a sweep starts over if these files change.
 	ApplicationFiles string `json:"application_files,omitempty"`
+	// Variant is set for a family, whose members the worker must fit. Any other scenario has it applied.
+	Variant *source.Variant `json:"variant,omitempty"`
 }
 
 // job returns the task's run with a seed, without a folder.
@@ -31,13 +34,31 @@ func (t task) job(seed uint64) scenarios.Job {
 	return j
 }
 
+// fitting returns a worker's system as it must be described to fit the task's family, if it has one.
+func (t task) fitting(on *open.System) (_ *open.System, err error) {
+	if t.Variant == nil {
+		return on, nil
+	}
+	described := *on
+	spec := on.Spec
+	spec.Variant = *t.Variant
+	spec.Known = t.Known
+	described.Resolved, err = spec.Received()
+	return &described, err
+}
+
 // tasksOf returns a task for each scenario, by scenario name.
 func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (map[string]sweep.Task, error) {
 	tasks := map[string]sweep.Task{}
 	for _, s := range chosen {
-		text, err := json.Marshal(task{
-			s, bundle, on.Omitted(s), on.Spec.KnownFor(s), s.SettingsFlag, applications.HashOfFiles(s.Applications),
-		})
+		t := task{
+			Scenario: s, System: bundle, Omitted: on.Omitted(s), Known: on.Spec.KnownFor(s),
+			SettingsFlag: s.SettingsFlag, ApplicationFiles: applications.HashOfFiles(s.Applications),
+		}
+		if _, isFamily := s.Family(); isFamily {
+			t.Variant = &on.Spec.Variant
+		}
+		text, err := json.Marshal(t)
 		if err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}

@@ -93,6 +93,9 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 		jobs = append(jobs, t.job(q.Seed))
 	}
 	on, err := w.load(ctx, t.System)
+	if err == nil {
+		on, err = t.fitting(on) // a family shares its piece of work with no other scenario
+	}
 	if err != nil {
 		return err
 	}
@@ -188,6 +191,7 @@ func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.R
 			return nil, err
 		}
 		summary.Figures, summary.Omitted = stored.Figures, stored.Omitted
+		summary.Run.Protocol = stored.Run.Protocol // a family has none
 	}
 	w.mutex.Lock()
 	w.finished++

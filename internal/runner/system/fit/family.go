@@ -2,6 +2,7 @@ package fit
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -24,7 +25,9 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 		d.Clients.Protocol = ""
 		ignored = []run.Omission{{Kind: run.NotApplied, What: "--protocol", Why: "a family has its own clients"}}
 	}
-	for _, trial := range f.Members() {
+	all := f.Members()
+	definition := definitionOf(all)
+	for _, trial := range all {
 		if trial.Timed != nil {
 			trial.Scenario = trial.Timed(timingOf(d, trial.Scenario))
 		}
@@ -34,6 +37,7 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 		}
 		trial.Scenario.Name = f.Name
 		trial.Scenario.Source = f.Source
+		trial.Scenario.Definition = definition
 		fitted, omitted, err := Adapt(d, trial.Scenario)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -48,6 +52,15 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 		members = append(members, Member{trial, slices.Concat(ignored, extras, omitted)})
 	}
 	return members, nil
+}
+
+// definitionOf returns one definition for all members, because a comparison may get any of them for the family.
+func definitionOf(members []scenarios.Trial) string {
+	var all []byte
+	for _, m := range members {
+		all = append(all, m.Scenario.WithDefinition().Definition...)
+	}
+	return fmt.Sprintf("%.6x", sha256.Sum256(all))
 }
 
 // skipsFamily returns why a system cannot run a family, or "".
