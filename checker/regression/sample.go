@@ -25,7 +25,20 @@ type Sample struct {
 	Replay string `json:"replay,omitempty"`
 	// TwoPaths is set if the system has both Raft and Distro.
 	TwoPaths bool `json:"two_paths,omitempty"`
+
+	// hadFigures is set by WithoutFigures.
+	hadFigures bool
 }
+
+// WithoutFigures returns a sample of which only the verdicts are compared.
+func (s Sample) WithoutFigures() Sample {
+	s.hadFigures = s.isComplete()
+	s.Figures = nil
+	return s
+}
+
+// isComplete reports whether the run has lasted long enough to be measured.
+func (s Sample) isComplete() bool { return s.hadFigures || len(s.Figures) > 0 }
 
 // Failure is an unexpected verdict. Without a Property, it is an early end of the run.
 type Failure struct {

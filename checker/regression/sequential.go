@@ -229,7 +229,7 @@ func (c *testCase) confirmed() bool {
 
 // compared is false if every run of the base has ended early, unless the changed build looks even worse.
 func (c *testCase) compared() bool {
-	return slices.ContainsFunc(c.base, func(run Sample) bool { return len(run.Figures) > 0 || !broken(run) }) ||
+	return slices.ContainsFunc(c.base, func(run Sample) bool { return run.isComplete() || !broken(run) }) ||
 		slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed || s.Large() })
 }
 

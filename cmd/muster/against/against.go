@@ -7,7 +7,7 @@
 //	   └── aim ◄───┘ the changed code that the run reached
 //
 // The two commands differ only in their sources of cases: listed.go and drawn.go. Both mix them (mixed.go) with the
-// trials of families (trials.go), beginning with those at changed places (guided.go).
+// trials of families (trials.go), beginning with those at changed places. guided.go orders the trials of each queue.
 package against
 
 import (

@@ -19,6 +19,10 @@ import (
 // aim holds the changed code, and which cases reach it. With the zero value, all cases are equally relevant.
 type aim struct {
 	changes.Targets
+	// latest is the part of Targets that is tried first: the uncommitted edits, or else all.
+	latest changes.Targets
+	// weights says how much each block of Targets counts. A block that it lacks counts fully.
+	weights map[*coverage.Block]float64
 	// blocks are all blocks of the new build.
 	blocks coverage.Blocks
 	// reached is the union of all runs.
@@ -36,9 +40,32 @@ type aim struct {
 type visit struct {
 	block *coverage.Block
 	at    time.Duration
-	// changed is false for a block that is only near a change.
-	changed bool
 }
+
+// nearWeight is the weight of a block near a change, relative to a changed one. olderWeight is that of all changes,
+// relative to the latest ones: against a distant base, hundreds of blocks that others have tested would drown those.
+const nearWeight, olderWeight = 0.1, 0.1
+
+// newAim returns the aim before any run. latest may be empty.
+func newAim(all, latest changes.Targets, blocks coverage.Blocks) aim {
+	if len(latest.Changed) == 0 {
+		latest = all
+	}
+	weights := map[*coverage.Block]float64{}
+	weigh := func(t changes.Targets, weight float64) {
+		for _, b := range t.Near {
+			weights[b] = weight * nearWeight
+		}
+		for _, b := range t.Changed {
+			weights[b] = weight
+		}
+	}
+	weigh(all, olderWeight*float64(len(latest.Changed))/float64(max(1, len(all.Changed))))
+	weigh(latest, 1)
+	return aim{Targets: all, latest: latest, weights: weights, blocks: blocks, reaching: map[*coverage.Block]int{}}
+}
+
+func (a *aim) weight(b *coverage.Block) float64 { return cmp.Or(a.weights[b], 1) }
 
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
 func (c *comparison) locateChanges(ctx context.Context) {
@@ -47,7 +74,7 @@ func (c *comparison) locateChanges(ctx context.Context) {
 	if err == nil {
 		err = c.builds.Locate(ctx)
 	}
-	c.aim = aim{Targets: c.builds.Targets, blocks: c.builds.Blocks, reaching: map[*coverage.Block]int{}}
+	c.aim = newAim(c.builds.Targets, c.builds.Latest, c.builds.Blocks)
 	if c.aim.unlocated = err != nil; c.aim.unlocated {
 		if ctx.Err() != nil {
 			err = errors.New(outOfTime)
@@ -70,11 +97,11 @@ func (a *aim) add(hits []sim.Hit) (visits []visit, functions []string) {
 		}
 	}
 	a.cases++
-	for i, b := range slices.Concat(a.Changed, a.Near) {
+	for _, b := range slices.Concat(a.Changed, a.Near) {
 		first := sort.Search(len(snapshots), func(i int) bool { return b.In(snapshots[i]) })
 		if first < len(snapshots) {
 			a.reaching[b]++
-			visits = append(visits, visit{block: b, at: times[first], changed: i < len(a.Changed)})
+			visits = append(visits, visit{block: b, at: times[first]})
 		}
 	}
 	for _, b := range a.blocks {
@@ -95,27 +122,16 @@ func (a *aim) relevant(functions []string) bool {
 	})
 }
 
-// nearWeight is the weight of a block near a change, relative to a changed one.
-const nearWeight = 0.1
-
 // rarity scores a visit from 0, for a block that every case reaches, to almost 1.
 func (a *aim) rarity(v visit) float64 {
-	rarity := 1/float64(a.reaching[v.block]) - 1/float64(a.cases)
-	if !v.changed {
-		rarity *= nearWeight
-	}
-	return rarity
+	return a.weight(v.block) * (1/float64(a.reaching[v.block]) - 1/float64(a.cases))
 }
 
 // interest scores the first run of a case by the blocks at the change that it reached. The fewer cases have reached a
 // block, the more it counts.
 func (a *aim) interest(c *candidate) (sum float64) {
 	for _, v := range c.visits {
-		weight := math.Log(float64(a.cases) / float64(a.reaching[v.block]))
-		if !v.changed {
-			weight *= nearWeight
-		}
-		sum += weight
+		sum += a.weight(v.block) * math.Log(float64(a.cases)/float64(a.reaching[v.block]))
 	}
 	return sum
 }
@@ -152,17 +168,18 @@ func (a *aim) order(cases []*candidate, ran earlierRun) {
 	slices.SortStableFunc(cases, func(a, b *candidate) int { return cmp.Compare(score[b], score[a]) })
 }
 
-// scores rates cases by the functions that they ran in earlier comparisons. A case scores 1/n for each changed function
-// that it ran, if n cases did. Cases that have never run score 0, and so precede those that ran no changed function.
+// scores rates cases by the functions that they ran in earlier comparisons. A case scores 1/n of the weight of each
+// changed function that it ran, if n cases did. Cases that have never run are left out. As 0, they precede those that
+// ran no changed function.
 func (a *aim) scores(cases []*candidate, ran earlierRun) map[*candidate]float64 {
-	changed := map[string]bool{}
+	weights := map[string]float64{}
 	for _, b := range a.Changed {
-		changed[changes.FunctionOf(b)] = true
+		weights[changes.FunctionOf(b)] = max(weights[changes.FunctionOf(b)], a.weight(b))
 	}
 	changedIn, casesOf := map[*candidate][]string{}, map[string]int{}
 	for _, c := range cases {
 		if functions, known := ran(c); known {
-			changedIn[c] = slices.DeleteFunc(functions, func(name string) bool { return !changed[name] })
+			changedIn[c] = slices.DeleteFunc(functions, func(name string) bool { return weights[name] == 0 })
 		}
 		for _, name := range changedIn[c] {
 			casesOf[name]++
@@ -174,7 +191,7 @@ func (a *aim) scores(cases []*candidate, ran earlierRun) map[*candidate]float64 
 			score[c] = -1
 		}
 		for _, name := range functions {
-			score[c] += 1 / float64(casesOf[name])
+			score[c] += weights[name] / float64(casesOf[name])
 		}
 	}
 	return score

@@ -23,14 +23,17 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 	include := func(of *candidate, seed uint64) {
 		file, unsaved := c.saveScenario(of, seed)
 		err = cmp.Or(err, unsaved)
-		if of.label != "" && of.trial == nil {
+		switch {
+		case isOnDisk(of): // its file suits only one seed
+			files = appendNew(files, of.trial.family.Name)
+		case of.label != "":
 			drawn = append(drawn, file)
-		} else {
+		default:
 			files = appendNew(files, file)
 		}
 		unfinished = slices.DeleteFunc(unfinished, func(s *candidate) bool { return s == of })
 	}
-	// compareIncluded gives each drawn case its own command, because the scenarios of a command need distinct names.
+	// compareIncluded gives each drawn case or trial its own command, because its scenarios need distinct names.
 	compareIncluded := func(flags ...[]string) {
 		groups := slices.Collect(slices.Chunk(drawn, 1))
 		if len(files) > 0 {
@@ -70,7 +73,8 @@ func (c *comparison) decide(r regression.Report, unanswered, unfinished []*candi
 		commands = append(commands, c.command("simulate", c.Spec, named, seed, countFlag("--seeds", c.seeds)))
 	case len(c.unlisted) > 0 && !c.isSearch:
 		commands = append(commands, c.command("simulate", c.Spec, c.arguments, seed, countFlag("--seeds", c.seeds)))
-	case len(commands) > 0, !c.isSearch, r.Cases == 0 && len(c.test.Uncompared()) > 0:
+	case len(commands) > 0, !c.isSearch, r.Cases == 0 && len(c.test.Uncompared()) > 0,
+		slices.ContainsFunc(c.started, func(s *candidate) bool { return s.isUnexplained }):
 		// More time for the other cases would not decide anything.
 	default:
 		commands = append(commands, c.command("explore", c.Spec, c.searchFlags()))

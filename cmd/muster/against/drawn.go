@@ -83,8 +83,11 @@ func (d *drawn) variation(started, suspects []*candidate) (_ explore.Case, found
 			}
 		}
 	}
-	// Code that is only near a change gets half as many variations.
-	if parent == nil || len(started) < variedFrom || !chosen.changed && d.varying.IntN(2) == 0 {
+	if parent == nil || len(started) < variedFrom {
+		return explore.Case{}, false
+	}
+	// Code that is only near the latest changes gets half as many variations.
+	if d.aim.weight(chosen.block) < 1 && d.varying.IntN(2) == 0 {
 		return explore.Case{}, false
 	}
 	d.varied[parent]++
@@ -108,7 +111,7 @@ func (c *comparison) searched(ctx, limited context.Context, space explore.Space)
 	families := space.Families()
 	trials, err := c.listTrials(limited, families, false)
 	if err != nil || len(space.Only) > 0 {
-		return c.changedFirst(trials, func(*mixed) {}), err
+		return c.changedFirst(trials, nil), err
 	}
 	drawn, err := c.draw(ctx, space)
 	if err != nil {
@@ -118,8 +121,5 @@ func (c *comparison) searched(ctx, limited context.Context, space explore.Space)
 	if len(families) > 0 { // otherwise the cases have other clients, or all have preemption
 		catalog, err = c.catalog(ctx)
 	}
-	return c.changedFirst(trials, func(m *mixed) {
-		m.add(drawn, drawnShare)
-		m.add(new(c.guide(catalog)), scenariosShare)
-	}), err
+	return c.changedFirst(slices.Concat(trials, catalog), &queue{caseSource: drawn, share: drawnShare}), err
 }

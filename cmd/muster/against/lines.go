@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/checker/regression"
+	"muster/internal/search/changes"
 	"muster/internal/search/exact"
 	"muster/model/difference"
 )
@@ -35,6 +36,7 @@ func (c *comparison) locateFindings(ctx context.Context, r *regression.Report) {
 	located := 0
 	for _, findings := range [][]regression.Finding{r.Regressions, r.Suspicions} {
 		for i, f := range findings {
+			findings[i].Lines = c.changedAtSite(c.find(f.Case))
 			ofCase := c.pairs.where(func(p *pair) bool { return p.name() == f.Case })
 			if len(ofCase) == 0 || located == maxShown {
 				continue
@@ -46,9 +48,30 @@ func (c *comparison) locateFindings(ctx context.Context, r *regression.Report) {
 				}
 				return trueFirst(a.seed == f.Seed, b.seed == f.Seed)
 			})
-			findings[i].Lines = c.suspectLines(ctx, clearest)
+			if lines := c.suspectLines(ctx, clearest); len(lines) > 0 {
+				findings[i].Lines = lines
+			}
 		}
 	}
+}
+
+// changedAtSite returns the changed lines of the functions on the stack of a trial's site: those of the latest edits
+// if there are any, and the innermost first. It serves if the builds got other faults, so that there is no pair.
+func (c *comparison) changedAtSite(of *candidate) (lines []difference.Lines) {
+	if !of.trial.hasSite() {
+		return nil
+	}
+	for _, changed := range []changes.Targets{c.aim.latest, c.aim.Targets} {
+		for _, frame := range of.trial.Site.Stack {
+			if span, isEdited := changed.Around(frame.File, frame.Line); isEdited && !slices.Contains(lines, span) {
+				lines = append(lines, span)
+			}
+		}
+		if len(lines) > 0 {
+			break
+		}
+	}
+	return c.withLocalFiles(lines[:min(len(lines), maxShown)])
 }
 
 // localFile returns the path of a source file from the working directory, so that an editor can open it. A file that

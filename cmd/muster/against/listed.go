@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"muster/checker/facts"
+	"muster/cmd/muster/simulate"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
 	"muster/scenarios"
@@ -30,7 +31,7 @@ func (c *comparison) simulated(ctx context.Context, fitted []scenarios.Scenario)
 	}
 	named := len(c.arguments) > 0
 	trials, err := c.listTrials(ctx, families, named)
-	return c.changedFirst(trials, func(m *mixed) { m.add(c.list(plain, named), scenariosShare) }), err
+	return c.changedFirst(trials, &queue{caseSource: c.list(plain, named), share: scenariosShare}), err
 }
 
 // catalog returns the scenarios of the catalog that need no further program, as cases of a search.
@@ -59,7 +60,8 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	l := &listed{}
 	for _, s := range fitted {
 		s = c.builds.WithoutDefects(s)
-		if !facts.IsSearched(s.Name) { // further clients would make it another run than the one that was saved
+		// Further clients would make it another run than the one that was saved.
+		if !facts.IsSearched(s.Name) && !simulate.IsTrial(s) {
 			s = s.WithFailoverProbe()
 		}
 		l.waiting = append(l.waiting, &candidate{

@@ -44,8 +44,9 @@ type candidate struct {
 	// from a family.
 	screened bool
 	trial    *trial
-	// traits describe its faults, if its source is guided.
-	traits []string
+	// traits describe its faults, if its source is guided. That source also goes by its urgency.
+	traits  []string
+	urgency urgency
 
 	// hasRun is set once the new build has run it.
 	hasRun bool
@@ -61,8 +62,9 @@ type candidate struct {
 	unanswered *outcome
 	// diverged is when the machines of the two builds first differed in one of its pairs, or 0.
 	diverged time.Duration
-	// dropped, if not empty, says why it is not compared.
-	dropped string
+	// dropped, if not empty, says why it is not compared. isUnexplained is set if the new build was broken then.
+	dropped       string
+	isUnexplained bool
 }
 
 // scenarioWith returns what the new build has run with a seed, without its defects.
@@ -405,6 +407,7 @@ func (c *comparison) record(t task) {
 	switch {
 	case t.base.Unable != "":
 		t.dropped = t.base.Unable
+		t.isUnexplained = t.isUnexplained || t.changed.broken()
 	case t.base.Unplayable && t.changed.Unplayable && t.finished == 1:
 		t.dropped = "a fault could not be injected"
 	default:
@@ -442,7 +445,7 @@ func (c *comparison) screen(t task) {
 		t.paired = c.pairable <= minPairs
 	}
 	isAskedFor := t.named && !t.screened
-	t.paired = t.paired || isAskedFor || t.changed.broken()
+	t.paired = t.paired || isAskedFor || len(t.changed.Sample.Failures) > 0
 	if t.changed.broken() {
 		t.unanswered = t.changed
 	}
@@ -469,11 +472,16 @@ func (c *comparison) compare(t task) {
 	if t.hasSameFaults() { // other faults give other answers
 		c.addPair(t)
 	}
-	c.test.Add(t.name(), t.base.Sample, t.changed.Sample)
+	base, changed := t.base.Sample, t.changed.Sample
+	if !reflect.DeepEqual(t.base.scenario.WithoutStacks().Plan, t.changed.scenario.WithoutStacks().Plan) {
+		// Any fault must leave the verdicts alone, but one at another call or time may well cost more.
+		base, changed = base.WithoutFigures(), changed.WithoutFigures()
+	}
+	c.test.Add(t.name(), base, changed)
 	if t.changed.broken() && !t.base.broken() {
 		t.violations++
 	}
-	for _, f := range t.base.Sample.Figures {
+	for _, f := range base.Figures {
 		if worst, known := c.worst[f.Name]; !known || badness(f) > worst {
 			c.worst[f.Name] = badness(f)
 		}

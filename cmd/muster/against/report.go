@@ -54,11 +54,15 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	if len(unanswered) > 0 && r.Outcome != regression.Worse {
 		r.Caveats = append(r.Caveats, "the base has not run "+words.Counted(len(unanswered), "failing case"))
 	}
+	unexplained := slices.DeleteFunc(slices.Clone(c.started), func(s *candidate) bool { return !s.isUnexplained })
+	if len(unexplained) > 0 && r.Outcome != regression.Worse {
+		r.Caveats = append(r.Caveats, "the base cannot run "+words.Counted(len(unexplained), "failing case"))
+	}
 	if len(c.lost) > 0 {
 		r.Caveats = append(r.Caveats, "only the new build refuses "+words.ListOf(c.lost))
 	}
 	unfinished, missing := c.describeOmissions(&r, why)
-	if ended != nil || missing || len(unanswered)+len(c.lost) > 0 {
+	if ended != nil || missing || len(unanswered)+len(unexplained)+len(c.lost) > 0 {
 		r.Doubt()
 	}
 	if r.Outcome == regression.Undecided {
@@ -188,7 +192,12 @@ func (c *comparison) keepFinding(ctx context.Context, f *regression.Finding) err
 		return err
 	}
 	f.Replay = replay
-	if f.Repeat, err = c.repeatPair(of, f.Seed); err != nil || folder == "" {
+	if isOnDisk(of) { // its file suits only one seed, which confirms nothing
+		f.Repeat = c.commandFor(0, "simulate", c.Spec, []string{of.trial.family.Name}, numberFlag("--seed", c.Seed))
+	} else {
+		f.Repeat, err = c.repeatPair(of, f.Seed)
+	}
+	if err != nil || folder == "" {
 		return err
 	}
 	f.Folder = folder
@@ -275,6 +284,9 @@ func (c *comparison) describeTrials(r *regression.Report, ended string) (untried
 	for _, name := range names {
 		counts := map[string]int{} // by reason
 		for _, s := range byFamily[name] {
+			if s.trial.Failed {
+				r.Omit("their survey has not passed", "the trials that branch from "+s.name())
+			}
 			if s.dropped != "" {
 				counts[s.dropped]++
 			} else if !s.hasRun {

@@ -84,32 +84,6 @@ func callOf(site scenarios.Site) string {
 	return call
 }
 
-// changedFirst returns the sources for some trials and for the other cases, which add puts after the changed places.
-func (c *comparison) changedFirst(trials []*candidate, add func(*mixed)) *mixed {
-	var changed []*candidate
-	others := map[string][]*candidate{}
-	isEdited := func(f scenarios.Frame) bool { return c.aim.Edited(f.File, f.Line) }
-	for _, each := range trials {
-		if t := each.trial; t.isNew || slices.ContainsFunc(t.Site.Stack, isEdited) {
-			changed = append(changed, each)
-		} else {
-			others[t.family.Name] = append(others[t.family.Name], each)
-		}
-	}
-	c.changedPlaces = c.guide(changed)
-	m := &mixed{limit: c.maxCases}
-	m.add(&c.changedPlaces, changedPlacesShare)
-	add(m)
-	for _, family := range scenarios.Families() {
-		share := familyShare
-		if slices.ContainsFunc(others[family.Name], isOnDisk) {
-			share = unchangedPlacesShare
-		}
-		m.add(new(c.guide(others[family.Name])), share)
-	}
-	return m
-}
-
 // trials returns the trials with the family, the seed and any survey of one, on the programs of a build. They lack the
 // defects, and are fitted to the new build in any case, so that both builds have the same expectations.
 func (b *builds) trials(

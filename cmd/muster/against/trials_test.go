@@ -2,6 +2,8 @@ package against
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,11 +12,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
+	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/internal/runner"
 	"muster/internal/runner/coverage"
+	"muster/internal/search/changes"
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim/guest"
 )
 
 // at returns a branch with a fault at a call, whose stack is written as "inner:10 outer:20".
@@ -65,22 +70,123 @@ func TestTheBaseGetsTheFaultAtItsNearestSites(t *testing.T) {
 
 func TestChangedPlacesComeFirstAndOthersGetTheirShare(t *testing.T) {
 	s := stage(t)
-	block := &coverage.Block{File: "p/f.go"}
-	block.Begin.Line = 10
-	block.End.Line = 12
-	s.aim.Changed = coverage.Blocks{block}
+	s.aim = newAim(editsAt(t, 10), changes.Targets{}, nil)
 	var trials []runner.Trial
 	for i := range 60 {
 		trials = append(trials, at(run.KindFailCall, fmt.Sprintf("sync in save@%08x", i), fmt.Sprintf("save:%d", i)))
 	}
 	cases := asCases(trials...)
 	cases[40].trial.isNew = true
-	s.source = s.changedFirst(cases, func(*mixed) {})
+	s.source = s.changedFirst(cases, nil)
 	for range 6 {
 		s.start(nil)
 	}
 	require.Contains(t, []*candidate{cases[10], cases[11], cases[12], cases[40]}, s.started[0])
 	require.Subset(t, s.started[:5], []*candidate{cases[10], cases[11], cases[12], cases[40]})
+}
+
+// editsAt returns the targets of p/f.go if it has a new function of three lines at each of some lines.
+func editsAt(t *testing.T, starts ...int) changes.Targets {
+	text := "package p\n"
+	var blocks coverage.Blocks
+	for _, start := range starts {
+		text += strings.Repeat("\n", start-1-strings.Count(text, "\n")) + fmt.Sprintf("func f%d() {\ng()\n}\n", start)
+		block := &coverage.Block{File: "p/f.go", Function: fmt.Sprint("f", start)}
+		block.Begin.Line = start
+		block.End.Line = start + 2
+		blocks = append(blocks, block)
+	}
+	source := guest.Source{Path: filepath.Join(t.TempDir(), "f.go"), Name: "p/f.go"}
+	require.NoError(t, os.WriteFile(source.Path, []byte(text), 0o666))
+	found, err := changes.Between(nil, []guest.Source{source}, nil)
+	require.NoError(t, err)
+	targets := found.Targets(blocks)
+	targets.Changed = blocks // they have no code
+	return targets
+}
+
+// drain returns the cases of a source in its order.
+func drain(source caseSource) (all []*candidate) {
+	for c := source.next(nil, nil); c != nil; c = source.next(nil, nil) {
+		all = append(all, c)
+	}
+	return all
+}
+
+func TestAFailedSurveyComesFirstAndThenTheLatestEdits(t *testing.T) {
+	s := stage(t)
+	s.aim = newAim(editsAt(t, 10, 20), editsAt(t, 20), nil)
+	cases := asCases(at(run.KindFailCall, "sync", "save:1"), at(run.KindFailCall, "sync", "save:10"),
+		at(run.KindFailCall, "sync", "save:20"), runner.Trial{Failed: true})
+	want := []*candidate{cases[3], cases[2], cases[1], cases[0]}
+	require.Equal(t, want, drain(s.changedFirst(cases, nil)))
+
+	s.trials = cases
+	_, text := s.result(t)
+	require.Contains(t, text, "their survey has not passed: the trials that branch from every-place-4")
+}
+
+func TestAChangeOnDiskBringsPowerCutsForward(t *testing.T) {
+	s := stage(t)
+	s.aim = newAim(editsAt(t, 10), changes.Targets{}, nil)
+	pause := withFaults("", run.KindPause)
+	crash := withFaults("", run.KindCrash)
+	place := asCases(at(run.KindFailCall, "sync", "save:10"))[0]
+	require.Equal(t, []*candidate{place, crash, pause}, drain(s.changedFirst([]*candidate{pause, crash, place}, nil)))
+}
+
+func TestARepeatedComparisonTriesOtherCases(t *testing.T) {
+	s := stage(t)
+	s.aim = newAim(editsAt(t, 10, 20), changes.Targets{}, nil)
+	s.builds.cache = cache{folder: t.TempDir()}
+	cases := named("usual also rare unknown")
+	for i, function := range []string{"p.f10", "p.f10", "p.f20"} {
+		s.builds.cache.write(s.functionsKey(cases[i]), []string{function})
+	}
+	require.ElementsMatch(t, cases[2:], drain(s.guide(cases))[:2])
+}
+
+func TestARegressionAtAChangedPlaceNamesItsLinesAndSavesItsTrial(t *testing.T) {
+	s := stage(t)
+	s.isSearch = true
+	s.aim = newAim(editsAt(t, 10, 20), changes.Targets{}, nil)
+	place := asCases(at(run.KindFailCall, "sync", "flush:3 save:21"))[0]
+	s.started = append(s.started, place)
+	r := regression.Report{Regressions: []regression.Finding{{}}}
+	r.Regressions[0].Case = place.name()
+	s.locateFindings(t.Context(), &r)
+	require.Equal(t, "[p/f.go:20-22 in f20]", fmt.Sprint(r.Regressions[0].Lines))
+	command, err := s.repeatPair(place, 3)
+	require.NoError(t, err)
+	require.Contains(t, command, "muster simulate every-place-1-seed3.json --seed 3 ")
+	require.FileExists(t, "every-place-1-seed3.json")
+	require.NoError(t, s.keepFinding(t.Context(), &r.Regressions[0]))
+	require.Equal(t, "muster simulate every-place --against main", r.Regressions[0].Repeat, "each seed needs a survey")
+}
+
+func TestFiguresAreComparedOnlyUnderTheSameFaults(t *testing.T) {
+	for call, suspects := range map[string]int{"sync in save@00000002": 1, "sync in flush@00000002": 0} {
+		s := stage(t)
+		s.arguments = []string{"every-place"}
+		base, changed := took(2000, verdict.Durable), took(9000, verdict.Durable)
+		base.scenario = at(run.KindFailCall, "sync in save@00000001", "").Scenario
+		changed.scenario = at(run.KindFailCall, call, "").Scenario
+		s.first(asCases(at(run.KindFailCall, call, ""))[0], base, changed)
+		require.Len(t, s.suspects(), suspects, call)
+		require.Empty(t, s.test.Uncompared())
+	}
+}
+
+func TestAFailureThatTheBaseCannotRunIsUndecided(t *testing.T) {
+	s := stage(t)
+	s.isSearch = true
+	s.first(named("fine")[0], took(2000), took(2000))
+	s.trials = asCases(at(run.KindFailCall, "sync", ""))
+	s.first(s.trials[0], &outcome{Unable: "the base does not accept the flag --x"}, took(2000, verdict.Durable))
+	code, text := s.result(t)
+	require.Equal(t, exit.Failed, code)
+	require.Contains(t, text, "the base cannot run 1 failing case")
+	require.NotContains(t, text, "To decide")
 }
 
 func TestFaultsThatReachRareChangedCodeAreTriedMore(t *testing.T) {
@@ -100,7 +206,7 @@ func TestFaultsThatReachRareChangedCodeAreTriedMore(t *testing.T) {
 		s.aim.cases++
 		if kind == run.KindPause {
 			s.aim.reaching[block]++
-			c.visits = []visit{{block: block, changed: true}}
+			c.visits = []visit{{block: block}}
 		}
 	}
 	require.Len(t, tried, 3)
@@ -129,6 +235,10 @@ func TestTheBaseRunsOnlyTheTrialsThatFail(t *testing.T) {
 	require.Empty(t, s.due)
 	s.first(cases[1], nil, took(2000, verdict.Durable))
 	require.Len(t, s.due, 1)
+	undecided := took(2000)
+	undecided.Sample.Failures = []regression.Failure{{Property: verdict.Durable, Outcome: verdict.Undecided}}
+	s.first(asCases(at(run.KindFailCall, "rename", ""))[0], nil, undecided)
+	require.Len(t, s.due, 2)
 }
 
 func TestARareViolationLeavesTimeForTheTrialThatShowsItAlways(t *testing.T) {

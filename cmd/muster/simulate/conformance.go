@@ -24,7 +24,8 @@ func (b Batch) writeConformance(out string, results []reports.Result) error {
 	}
 	results = slices.DeleteFunc(slices.Clone(results), func(r reports.Result) bool {
 		s, err := scenarios.Parse(r.Run.Details)
-		return err != nil || !InCatalog(s) || r.Run.Varied.Study != "" || s.Applications.Any()
+		isBuiltIn := InCatalog(s) || IsTrial(s) // a family's folder has the run of a trial
+		return err != nil || !isBuiltIn || r.Run.Varied.Study != "" || s.Applications.Any()
 	})
 	if !slices.ContainsFunc(results, func(r reports.Result) bool { return r.Run.Scenario != results[0].Run.Scenario }) {
 		return nil

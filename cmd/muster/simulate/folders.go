@@ -80,10 +80,16 @@ func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Re
 }
 
 // InCatalog reports whether a scenario comes from the catalog. A file cannot hold it: a file must have another name,
-// and the name decides a run's random choices.
+// and the name decides a run's random choices. A trial needs a file, because its name stands for its whole family.
 func InCatalog(s scenarios.Scenario) bool {
 	_, err := scenarios.Find(s.Name)
-	return err == nil && s.File == ""
+	return err == nil && s.File == "" && !IsTrial(s)
+}
+
+// IsTrial reports whether a scenario is one run of a family.
+func IsTrial(s scenarios.Scenario) bool {
+	isItsFamily := func(f scenarios.Family) bool { return f.Name == s.Name }
+	return len(s.Plan) > 0 && slices.ContainsFunc(scenarios.Families(), isItsFamily)
 }
 
 // EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's

@@ -6,6 +6,7 @@ package changes
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -114,6 +115,13 @@ func editedLines(was, is []line) (numbers []int) {
 		}
 	}
 	return slices.Compact(numbers)
+}
+
+// Only returns the changes in some files, which are named as in stack traces.
+func (c *Changes) Only(includes func(file string) bool) *Changes {
+	edited := maps.Clone(c.edited)
+	maps.DeleteFunc(edited, func(d *declaration, _ []int) bool { return !includes(d.file) })
+	return &Changes{all: c.all, edited: edited}
 }
 
 // Packages returns the sorted import paths of the packages with changes.

@@ -169,11 +169,28 @@ func (l locator) near(all []*declaration, changed map[*coverage.Block]bool) map[
 // Edited reports whether a line of the new build is in a changed function. The file is named as in stack traces. A
 // block that names a changed constant, or has a changed function inlined, counts too.
 func (t Targets) Edited(file string, number int) bool {
+	_, isEdited := t.Around(file, number)
+	return isEdited
+}
+
+// Around is like Edited, and also returns the range of the changed lines that make it true.
+func (t Targets) Around(file string, number int) (span difference.Lines, isEdited bool) {
 	inBlock := func(b *coverage.Block) bool { return b.File == file && b.Begin.Line <= number && number <= b.End.Line }
-	inDeclaration := func(l target) bool {
-		return l.in.file == file && l.in.lines[0].number <= number && number <= l.in.lines[len(l.in.lines)-1].number
+	var in *declaration
+	for _, l := range t.lines {
+		lines := l.in.lines
+		contains := l.in.file == file && lines[0].number <= number && number <= lines[len(lines)-1].number
+		switch {
+		case !contains && !slices.ContainsFunc(l.blocks, inBlock):
+		case in == nil:
+			in = l.in
+			span = l.span()
+		case in == l.in:
+			span.First = min(span.First, l.number)
+			span.Last = max(span.Last, l.number)
+		}
 	}
-	return slices.ContainsFunc(t.Changed, inBlock) || slices.ContainsFunc(t.lines, inDeclaration)
+	return span, in != nil
 }
 
 // Lines returns the number of changed lines that are measured.

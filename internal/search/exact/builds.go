@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/revision"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/changes"
 	"muster/model"
@@ -26,6 +28,8 @@ type Builds struct {
 	// Targets holds the changed code, and Blocks all probed blocks of the changed build. Locate sets them.
 	Targets changes.Targets
 	Blocks  coverage.Blocks
+	// Latest holds the changed code in the files with uncommitted edits, if there is any. Locate sets it.
+	Latest changes.Targets
 	// Paths holds where the sources of the changed build are, by their names in stack traces. Locate sets it.
 	Paths map[string]string
 }
@@ -58,10 +62,15 @@ func (b *Builds) Locate(ctx context.Context) error {
 		}
 	}
 	blocks, err := coverage.BlocksOf(ctx, probed.Examined())
-	if err == nil {
-		b.Changed, b.Blocks, b.Targets = probed, blocks, found.Targets(blocks)
+	if err != nil {
+		return err
 	}
-	return err
+	b.Changed, b.Blocks, b.Targets = probed, blocks, found.Targets(blocks)
+	mainFolder := filepath.Dir(is[len(is)-1].Path)
+	if edits, _ := revision.Uncommitted(ctx, mainFolder); len(edits) > 0 { // it need not be in a repository
+		b.Latest = found.Only(func(file string) bool { return edits.Touch([]string{b.Paths[file]}) }).Targets(blocks)
+	}
+	return nil
 }
 
 // WithDefects returns a scenario as the changed build runs it.

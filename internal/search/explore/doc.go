@@ -18,7 +18,10 @@
 //   - Drawn settings raise bounds and never tighten them, so short timers do not shorten a run.
 //   - The intervals at which muster's node checks heartbeats and idle connections are not drawn. Nor is the number of
 //     concurrent health checks, which no case reaches. A node's file of members is always readable and complete.
-//   - Only trials have faults at call sites and messages, so a drawn load never meets one.
+//   - Only trials have faults at call sites and messages, so a drawn load never meets one. No trial stalls a call, or
+//     has a second fault in the error path of its first.
+//   - Clusters begin with at most five nodes. Only a store's faults are drawn to end near a timer.
+//   - A variation of a trial with the smallest sizes gets no slow link.
 //   - Upgrades, bridges, rings and failing resolvers occur only in the catalog. Only stores have bit rot.
 //   - Nodes are preempted, but clients are not. A store's clients do not act in lockstep.
 //   - A node that has just resumed need not answer. A program that hangs in its shutdown is killed at its restart, and

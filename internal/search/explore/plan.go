@@ -58,6 +58,8 @@ func (s Space) suits(c *Case, kind run.Kind) bool {
 		return false // a node may silently lose its last record, or never start again
 	case !c.isCluster() && needsPeers(kind):
 		return false
+	case kind.Has(run.DelaysPackets) && c.Scenario.Harsh && len(c.Scenario.Cluster.Settings) > 0:
+		return false // with a trial's smallest sizes, a message for each client would take longer than the bounds allow
 	case kind.Family() == run.MembershipFamily && c.Standing != nil && !c.Single:
 		return false // the standing fault would be left out
 	case kind.Family() == run.ClockFamily && c.logsIn():

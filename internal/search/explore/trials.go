@@ -22,13 +22,26 @@ import (
 // The catalog's families enumerate what a draw could only sample. A search runs their trials, with one seed after
 // another, and varies them like its other cases.
 
-// Families returns the families whose trials the space has.
-func (s Space) Families() []scenarios.Family {
+// Families returns the families whose trials the space has. Their members lack the ignored properties: a survey must
+// not fail for one, and must have the load of its branches, or these miss their calls.
+func (s Space) Families() (families []scenarios.Family) {
 	hasOtherCases := s.onlyStore() || s.Applications != nil || s.Preempting == scenarios.PreemptAll
-	return slices.DeleteFunc(scenarios.Families(), func(f scenarios.Family) bool {
+	for _, f := range scenarios.Families() {
 		isExcluded := len(s.Only) > 0 && !slices.Contains(s.Only, f.Name)
-		return hasOtherCases || isExcluded || fit.Skips(s.system(), f.Entry()) != ""
-	})
+		if hasOtherCases || isExcluded || fit.Skips(s.system(), f.Entry()) != "" {
+			continue
+		}
+		members := f.Members
+		f.Members = func() []scenarios.Trial {
+			all := members()
+			for i := range all {
+				all[i].Scenario = s.withoutIgnored(all[i].Scenario)
+			}
+			return all
+		}
+		families = append(families, f)
+	}
+	return families
 }
 
 // checkOnly returns an error if Only names anything but a family of the space.
@@ -51,14 +64,18 @@ func (s Space) checkOnly() error {
 // Restrict returns a fitted scenario of the catalog without the ignored properties and the triggers of known bugs. It
 // returns false if that leaves no valid scenario with something to judge.
 func (s Space) Restrict(scenario scenarios.Scenario) (scenarios.Scenario, bool) {
+	scenario = s.withoutTriggers(Case{Scenario: s.withoutIgnored(scenario)}).Scenario
+	return scenario, len(scenario.Expect) > 0 && scenario.Validate() == nil
+}
+
+func (s Space) withoutIgnored(scenario scenarios.Scenario) scenarios.Scenario {
 	c := Case{Scenario: scenario}
 	c.Scenario.Expect = scenario.Expect.With(nil)
 	s.ignore(&c)
 	if slices.Contains(s.Ignored, verdict.Linearizable) { // Durable relies on such reads, too
 		c.load().ReadModes = []model.ReadMode{model.ReadLocal}
 	}
-	scenario = s.withoutTriggers(c).Scenario
-	return scenario, len(scenario.Expect) > 0 && scenario.Validate() == nil
+	return c.Scenario
 }
 
 // trials provides a search with the trials of its families. It is safe for concurrent use.
@@ -128,11 +145,14 @@ func (t *trials) expand(ctx context.Context, family scenarios.Family, pass int) 
 	return cases, err
 }
 
-// allowAnyFaults gives a variation of a trial the claim of a drawn case, and its time to recover. The trial's own were
-// made for its own faults.
+// allowAnyFaults gives a variation of a trial the claim of a drawn case, and its bounds. The trial's own were made for
+// its own faults. Its roll call must stay, since a fork shares the load; a call before a bound has passed may fail.
 func (c *Case) allowAnyFaults() {
 	s := &c.Scenario
 	s.Claim = drawnClaim
-	s.Bounds.Converge = max(s.Bounds.Converge, history.DefaultBounds().Converge)
+	own, usual := s.Bounds.OrDefaults(), history.DefaultBounds()
+	s.Bounds.Converge = max(own.Converge, usual.Converge)
+	s.Bounds.Detect = max(own.Detect, usual.Detect)
+	s.Bounds.Sync = max(own.Sync, usual.Sync)
 	s.Lasts = max(s.Lasts, c.Until+s.Bounds.Converge+judgedFor)
 }

@@ -7,7 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/model/run"
 	"muster/model/testing/slow"
 	"muster/scenarios"
 )
@@ -45,6 +47,26 @@ func TestATrialLacksTheIgnoredProperties(t *testing.T) {
 	require.True(t, isValid)
 	require.NotContains(t, restricted.Expect, verdict.Converged)
 	require.Contains(t, calm.Expect, verdict.Converged)
+}
+
+func TestASurveyHasTheLoadOfItsRestrictedBranches(t *testing.T) {
+	space := Space{Only: []string{"every-place"}, Ignored: []verdict.Property{verdict.Linearizable}}
+	for _, survey := range space.Families()[0].Members() {
+		restricted, _ := space.Restrict(survey.Scenario)
+		require.Equal(t, restricted.Load, survey.Scenario.Load)
+		require.NotContains(t, survey.Scenario.Expect, verdict.Linearizable)
+	}
+}
+
+func TestAVariationOfATrialHasTheBoundsAndFaultsThatSuitIt(t *testing.T) {
+	c := Case{Scenario: scenarios.Families()[0].Members()[0].Scenario, Trial: true}
+	require.True(t, Space{}.suits(&c, run.KindSlowLink))
+	c.Scenario.Harsh = true
+	c.Scenario.Cluster.Settings = map[string]string{"sync-bytes": "1"}
+	require.False(t, Space{}.suits(&c, run.KindSlowLink))
+	c.allowAnyFaults()
+	require.Equal(t, history.DefaultBounds().Detect, c.Scenario.Bounds.Detect)
+	require.Equal(t, history.DefaultBounds().Sync, c.Scenario.Bounds.Sync)
 }
 
 func TestASearchStartsOnlyFromFamiliesThatItHas(t *testing.T) {
