@@ -15,7 +15,7 @@ import (
 
 // make ci-families shows that the families pass without a defect.
 func TestAFailureOfAFamilyNamesItsPlace(t *testing.T) {
-	slow.Test(t, "it makes some tens of runs")
+	slow.Test(t, "it makes a few hundred short runs")
 	out := t.TempDir()
 	command := []string{"simulate", "every-place", "--defect", "storage/dropsLastEntry", "--out", out}
 	code, stdout, stderr := invoke(t, command...)

@@ -108,6 +108,6 @@ func TestEveryScenarioOfTheCatalogRunsOrIsNamed(t *testing.T) {
 		fitted, err := fit.All(describe(t, spec), nil)
 		require.NoError(t, err)
 		require.NotEmpty(t, fitted.NotRun)
-		require.Equal(t, len(scenarios.Catalog()), len(fitted.Scenarios)+len(fitted.NotRun))
+		require.Equal(t, len(scenarios.Entries()), len(fitted.Scenarios)+len(fitted.NotRun))
 	}
 }
