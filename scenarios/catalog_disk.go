@@ -24,13 +24,15 @@ func diskScenarios() []Scenario {
 		{
 			Name: "full-disk",
 			Claim: "A follower whose disk is full loses no acknowledged write, and catches up when " +
-				"space is free again.",
+				"space is free again. It can later restart from that disk.",
 			Source: "The most common disk fault of all; " +
 				"a registry that keeps answering with what it could not store loses it at the next restart.",
 			Plan: Plan{
 				Around(injectFrom, injectWithin, FullDisk(Follower, 2_000)),
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
+				At(42*time.Second, Kill(All)),
+				At(43*time.Second, Restart(Victims)),
 			},
 			Bounds: tightBounds,
 		},

@@ -21,6 +21,11 @@ func (f *file) tearable() bool {
 	return f.lost == nil && f.tail() > atomic
 }
 
+// endsInNewSector reports whether the unsynced appends to a file begin before its last sector.
+func (f *file) endsInNewSector() bool {
+	return !f.preallocated && f.syncedSize < (f.size-1)/sectorBytes*sectorBytes
+}
+
 // breakFile applies BreakTail to a tearable file.
 func (d *Disk) breakFile(f *file, stream *random.Stream) {
 	switch length := f.tail(); {

@@ -178,7 +178,7 @@ func TestASearchAvoidsTheTriggersOfItsVersion(t *testing.T) {
 		{system.Registry(etcd.Registry{}, "3.6.18"), conditions{cut, rot, removal, heal}},
 		{system.Registry(etcd.Registry{}, "3.7.5"), conditions{cut, rot, removal, heal, past}},
 		{withTriggers, conditions{cut, rot, removal, heal, past, disk}},
-		{system.Registry(nats.Registry{}, "2.15.2"), conditions{heal}},
+		{system.Registry(nats.Registry{}, "2.15.2"), nil}, // its long cuts come from every-pair
 		{system.Registry(consul.Registry{}, "1.12.9"), conditions{cut, removal, heal}},
 	} {
 		has := triggered(casesOf(t, test.Description, 300))

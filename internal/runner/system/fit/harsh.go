@@ -53,6 +53,9 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 		s.Load = withRivals(s.Load, s.Cluster.Nodes+1) // two of them share a node
 		s.Load.Variety.Basic = s.Load.Variety.Basic || d.Server.Is(system.AnyRegistry)
 	}
+	if run.AnyHas(s.Plan.Kinds(), run.FillsDisk) { // a small file never needs another block in the middle of a write
+		return s, nil
+	}
 	return withSmallestSizes(d, s)
 }
 
