@@ -53,7 +53,9 @@ func TestAnOldConnectionStaysHidden(t *testing.T) {
 		s := ephemeralSketch(250).speaking(model.GRPC, "nacos2").registers("e1", subject, 1, 1.1).
 			allObserve(7, 9, subject).fault(kind, 10, until)
 		for call, at := model.Register, moved; at < 250; call, at = model.Heartbeat, at+5 {
-			s.does("e1", call, "n2", at, at+0.01, model.OK, func(r, _ *model.Record) { r.Instance = new(with(subject)) })
+			s.does("e1", call, "n2", at, at+0.01, model.OK, func(r, _ *model.Record) {
+				r.Instance = new(with(subject))
+			})
 		}
 		s.in.Run.Traits = &run.Traits{HidesOldConnections: true}
 		return s.observes("n3", listed, listed+1, subject, subject).tolerating(StaleConnection)

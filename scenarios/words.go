@@ -70,7 +70,8 @@ func describe(injection Injection, words map[string]string) string {
 		"{share}", percent(injection.Share), "{rate}", fmt.Sprint(injection.Rate),
 		"{room}", fmt.Sprint(injection.Room),
 		"{bits}", fmt.Sprint(injection.Bits), "{period}", injection.Period.String(), "{failpoint}", injection.Failpoint,
-		"{call}", injection.Call, "{messages}", messageWords(injection.Parameters), "{files}", files, "{survives}", survives,
+		"{call}", injection.Call, "{messages}", messageWords(injection.Parameters),
+		"{files}", files, "{survives}", survives,
 		"{site}", injection.Site, "{preemption}", preemptionWords(injection.Parameters),
 	).Replace(injection.Kind.Fault().Words)
 }

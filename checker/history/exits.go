@@ -27,7 +27,7 @@ type Exit struct {
 	run.Exit
 	Reason string `json:"reason"`
 	// WatchedCalls is set if muster saw the results of the program's calls, as a simulation does. FailedCallAt is then
-	// when a fault last failed one of them, or 0. Earlier releases recorded neither.
+	// when a fault last failed one of them, or 0.
 	WatchedCalls bool          `json:"watched_calls,omitempty"`
 	FailedCallAt time.Duration `json:"failed_call_at_ns,omitempty"`
 }

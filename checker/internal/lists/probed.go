@@ -98,7 +98,8 @@ func judgeProbes(in history.Input, coverage *conclude.Counter, excused *toleranc
 				// If all checks fail, the protect threshold shows every instance as healthy.
 				likeFailedChecks := !instance.Healthy || allHealthy(*v)
 				if name := excused.Find(*v); name != "" && likeFailedChecks {
-					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, conclude.ViewEvidence(*v, s.ID, "%s", text))
+					evidence := conclude.ViewEvidence(*v, s.ID, "%s", text)
+					excused.Count(tolerance.Case{Tolerance: name, ID: s.ID}, evidence)
 				} else {
 					delays.BehindOrUndone(at, deadline, "listed a server as "+health, wrong.Add(*v, s.ID, "%s", text))
 				}

@@ -122,7 +122,9 @@ func isHidden(plan run.Plan, c *allowed.Check, old facts.Action) bool {
 // it, because it was paused or its process had ended without a warning. A cut may let messages pass in one direction.
 func silenceOf(plan run.Plan, registration facts.Action, moment time.Duration) (silence facts.Span, found bool) {
 	for i, s := range plan.Injections {
-		hitsNode := func(s run.Injection) bool { return s.Skipped == "" && slices.Contains(s.Machines, registration.Node) }
+		hitsNode := func(s run.Injection) bool {
+			return s.Skipped == "" && slices.Contains(s.Machines, registration.Node)
+		}
 		if !hitsNode(s) || !s.Kind.Has(run.Kills|run.CutsPower|run.Pauses) || s.At <= registration.Invoked {
 			continue
 		}

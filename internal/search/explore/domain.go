@@ -80,6 +80,3 @@ func (c *Case) validate() error {
 	}
 	return s.Validate()
 }
-
-// maxNodes is the size of the largest cluster of a case, including the cases of earlier releases.
-const maxNodes = 7

@@ -36,8 +36,8 @@ type Moment struct {
 	For time.Duration `json:"for_ns,omitempty"`
 }
 
-// unvaried are the kinds of cases whose load depends on their plan. Only the corpora of earlier releases have tours.
-var unvaried = []string{runbookCase, modeledCase, applicationCase, "tour"}
+// unvaried are the kinds of cases whose load depends on their plan.
+var unvaried = []string{runbookCase, modeledCase, applicationCase, tourCase}
 
 // observe sets the features of the entry's run, and the moments at which a fault could be aimed.
 func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
