@@ -186,7 +186,11 @@ func (t target) stop() (episode, bool) {
 	} else if minority && t.chance(0.2) { // a majority with new addresses needs an operator's --reset-members
 		boot = run.KindMove
 	}
-	e := undoneBy(fault{Kind: kind, On: chosen}, boot)
+	f := fault{Kind: kind, On: chosen}
+	if kind == run.KindCrash && t.chance(0.3) {
+		f.Survives = pick(t.dice, run.Survivals...)
+	}
+	e := undoneBy(f, boot)
 	e.mayStay, e.separates, e.mayIdle = minority, minority, kind == run.KindTornCrash
 	e.changesVoter = boot == run.KindMove
 	return e, kind != run.KindTornCrash || t.writesPersistent()
