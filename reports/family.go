@@ -9,6 +9,7 @@ import (
 
 	"muster/checker/measure"
 	"muster/model/run"
+	"muster/reports/brief"
 )
 
 // The folder of a family holds one of its trials. If that has failed, it is shown like any run. Otherwise it stands
@@ -43,6 +44,8 @@ type familyPage struct {
 	Subject string
 	// Failures link to their pages.
 	Failures []pair
+	// Notes say what was excused or not judged in the run that the folder holds.
+	Notes []brief.Note
 	// Places has the failed ones first.
 	Places []run.Place
 }
@@ -53,6 +56,7 @@ func (r Result) showFamily() *familyPage {
 		return nil
 	}
 	p := &familyPage{Run: r.Run, Tally: *r.Tally, Subject: r.subject().Value}
+	p.Notes = append(caveats(r), partlyChecked([]Result{r})...)
 	for _, failure := range r.Tally.Failures {
 		p.Failures = append(p.Failures, pair{failure.Claim, path.Join(failure.Folder, run.ReportFile)})
 	}

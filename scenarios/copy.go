@@ -78,6 +78,9 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Load.EphemeralClients = defaultLoad().EphemeralClients
 		s.Load.Silences = s.Load.Silences[:3]
 		s = s.scheduled(allTimes)
+	case "full-disk":
+		s.Plan = s.Plan[:3]
+		s = s.scheduled(allTimes)
 	case "leader-killed":
 		s.Load.PersistentClients = defaultLoad().PersistentClients
 		s.Load.ReadShare = defaultLoad().ReadShare
