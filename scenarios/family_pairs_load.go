@@ -40,7 +40,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: 2 * time.Second, CanaryAt: stop},
 		},
 		Plan:   plan,
-		Lasts:  stop + bounds.Sync + pairWatch,
+		Lasts:  max(stop+bounds.Sync, expired+bounds.Detect+pairWatch) + pairWatch,
 		Bounds: tightBounds,
 		Expect: expectCorrect.With(Expect{verdict.Probed: verdict.Holds}),
 	}

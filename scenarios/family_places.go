@@ -185,7 +185,12 @@ func (s Scenario) trialAt(site Site, what string, fault Fault, then ...Fault) Tr
 			later = append(later, At(at+restartDelay, f))
 		}
 	}
-	later = append(later, s.Plan[before:]...)
+	for _, step := range s.Plan[before:] {
+		if step.At == site.Times[0] { // its role would be drawn again, now that it has another position
+			step.Fault.On = Side(Node(site.Node))
+		}
+		later = append(later, step)
+	}
 	slices.SortStableFunc(later, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	for i := range later {
 		later[i].Fault.Optional = !later[i].Fault.Kind.Ends() // its target may be down
