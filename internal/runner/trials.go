@@ -143,7 +143,7 @@ func (e expansion) branches(members []outcome) (all []trial) {
 // run runs and judges trials in memory, and yields their outcomes in order. It starts no more once isEnough reports
 // true. The caller must take all outcomes, because each holds a stage until then.
 func (e expansion) run(ctx context.Context, trials []trial, isEnough func() bool) iter.Seq[outcome] {
-	// Only the run of the family's folder reports progress by itself.
+	// The family reports the progress of all its trials together.
 	ctx = scenarios.WithProgress(ctx, nil)
 	starts := func(yield func(started) bool) {
 		trunk := trunk{expansion: e}

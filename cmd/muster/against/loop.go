@@ -79,7 +79,7 @@ func (c *candidate) scenarioWith(seed uint64) scenarios.Scenario {
 func (c *candidate) mostlyBroken() bool { return 2*c.violations > c.finished }
 
 // priceOfPair returns how many runs of the suspects' share the case's next pair takes. A frequent violation will soon
-// be confirmed. A rare one needs so many runs that the time is better spent on a case that shows it more often.
+// be confirmed. A rare one needs many runs, and that time is better spent on a case that shows it more often.
 func (c *candidate) priceOfPair() int {
 	const maxPrice = 50
 	switch {
