@@ -28,12 +28,12 @@ func TestAnswers(t *testing.T) {
 	harm := createsTwice(200).judged(t, Answers).Incidents[0].Harm()
 	require.Regexp(t, `: it succeeded, although the service exists\.$`, harm, "the cause ends an incident")
 	checkExamples(t, Answers, []example{
-		{"a right refusal", createsTwice(400), Holds, "2 of 2 requests judged"},
+		{"a right refusal", createsTwice(400), Holds, "2 of 2 requests checked"},
 		{"a wrong success", createsTwice(200), Violated,
 			"it succeeded, although the service exists; the service's last write was POST"},
-		{"a fault in between", createsTwice(200).fault(run.KindIsolate, 26, 30), Holds, "1 of 2 requests judged"},
+		{"a fault in between", createsTwice(200).fault(run.KindIsolate, 26, 30), Holds, "1 of 2 requests checked"},
 		{"a fault afterwards", createsTwice(200).fault(run.KindIsolate, 80, 85), Violated, "the service exists"},
-		{"a short timeout", createsTwice(0), Holds, "1 of 2 requests judged"},
+		{"a short timeout", createsTwice(0), Holds, "1 of 2 requests checked"},
 		{"a lost disk", createsTwice(200).fault(run.KindWipeDisk, 1, 2), Undecided, "had a fault"},
 		{"the start", sends(ephemeralSketch(100), 2, "POST"+service, 500), Undecided, "was starting"},
 		{"another client's service", shared, Undecided, "more than send actions"},

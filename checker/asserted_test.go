@@ -57,7 +57,7 @@ func TestAsserted(t *testing.T) {
 		s.in.Assertions[0].Details = details
 		return s
 	}
-	const excused = "1 failed assertion excused: failed-disk-call"
+	const excused = "1 failed assertion allowed: failed-disk-call"
 	checkExamples(t, Asserted, []example{
 		{"no SDK", persistentSketch(), Undecided, "Antithesis SDK"},
 		{"nothing is reached", asserting(), Holds, "0 assertions reached"},

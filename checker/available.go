@@ -19,7 +19,7 @@ func available(_ context.Context, in history.Input) verdict.Verdict {
 	v := requests.Available(in, measure.Unrecovered(in), measure.Stopped(in))
 	if unjudged := measure.Unjudged(in, true); unjudged != nil {
 		v.Unjudged = unjudged.String()
-		v.Reason += "; not judged: " + v.Unjudged
+		v.Reason += "; not checked: " + v.Unjudged
 	}
 	return v
 }

@@ -109,7 +109,7 @@ func TestASilentClientDoesNotNoticeABrokenConnection(t *testing.T) {
 	}
 	restarted := func(s *sketch) *sketch { return s.fault(run.KindCrash, 10, 11).on("n3") }
 	checkExamples(t, Available, []example{
-		{"n3 has restarted", restarted(resumes("n3", 60)), Holds, "excused: client-timeout"},
+		{"n3 has restarted", restarted(resumes("n3", 60)), Holds, "allowed: client-timeout"},
 		{"without the tolerance", restarted(resumes("n3", 60)).tolerating(), Violated, "at n3"},
 		{"it has had time since", restarted(resumes("n3", 81)), Violated, "at n3"},
 		{"it was connected elsewhere", restarted(resumes("n1", 60)), Violated, "at n3"},
@@ -140,13 +140,13 @@ func TestALoginMayWaitForADeadNode(t *testing.T) {
 		return s.onLinks(run.KindSlowLink, 10, 0, "clients", "n1", "n2", "n3").with(delayed(600 * time.Millisecond))
 	}
 	checkExamples(t, Available, []example{
-		{"each client loses a request", waits(accounts, 3, "c1", "c2"), Holds, "excused: client-timeout"},
+		{"each client loses a request", waits(accounts, 3, "c1", "c2"), Holds, "allowed: client-timeout"},
 		{"without the tolerance", waits(accounts, 3, "c1", "c2").tolerating(), Violated, "at n1"},
 		{"one loses two", waits(accounts, 3, "c1", "c1"), Violated, "at n1"},
 		{"without accounts", waits("", 3, "c1", "c2"), Violated, "at n1"},
 		{"they fail at once", waits(accounts, 0.1, "c1", "c2"), Violated, "at n1"},
 		{"over HTTP", waits(accounts, 3, "c1", "c2").speaking(model.HTTP, "nacos2"), Violated, "at n1"},
-		{"a slow link", slow(accounts), Holds, "excused: client-timeout"},
+		{"a slow link", slow(accounts), Holds, "allowed: client-timeout"},
 		{"a slow link without accounts", slow(""), Violated, "at n1"},
 	})
 }

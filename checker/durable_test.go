@@ -128,7 +128,7 @@ func TestDurableBeforeTheEnd(t *testing.T) {
 	}
 	crashed := func() *sketch { return calm().fault(run.KindCrash, 10, 20).fault(run.KindRestart, 20, 0) }
 	checkExamples(t, Durable, []example{
-		{"an observer's list lacks it", calm().observes("n2", 8, 8.5), Violated, "no fault excuses the delay"},
+		{"an observer's list lacks it", calm().observes("n2", 8, 8.5), Violated, "no fault explains the delay"},
 		{"a client's list lacks it", calm().reads("c3", "n2", model.ReadLocal, 8, 8.1), Violated, "n2 does not list"},
 		{"a list is less than Sync behind", calm().observes("n2", 2, 7), Holds, ""},
 		{"a list lacks it before a fault", crashed().observes("n2", 8, 8.5), Violated, "at 8.010 s"},

@@ -73,7 +73,7 @@ func TestConverged(t *testing.T) {
 		{"the threshold, after n3 has listed another instance as unhealthy", ephemeralSketch(50).
 			sets(model.UpdateService, 1, 0.5).sets(model.UpdateService, 23, 1).sets(model.UpdateService, 27, 0.5).
 			allObserve(2, 20, a, sick(b)).observes("n1", 20, 50, sick(a), b).observes("n3", 20, 30, a, b).
-			observes("n3", 30, 50, sick(a), b).tolerating(UnseenChange), Holds, "excused: unseen-change"},
+			observes("n3", 30, 50, sick(a), b).tolerating(UnseenChange), Holds, "allowed: unseen-change"},
 		{"slow polls without the tolerance", rarelySeen(a, sick(a), 19, 38).tolerating(), Violated, "unhealthy"},
 		{"other health beside an unhealthy instance", ephemeralSketch(50).
 			deregisters("c2", b, 19, 19.1).registers("c2", b, 23, 23.1).deregisters("c2", b, 27, 27.1).
@@ -89,11 +89,11 @@ func TestConverged(t *testing.T) {
 			Violated, "in 1 case"},
 		{"the same without a threshold", ephemeralSketch(50).observes("n1", 0, 50, sick(a), b).observes("n3", 0, 50, a).
 			tolerating(UnseenChange), Violated, "in 2 cases"},
-		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "excused: unseen-change"},
+		{"slow polls alias with slow heartbeats", rarelySeen(a, sick(a), 19, 38), Holds, "allowed: unseen-change"},
 		{"a heartbeat changes no value", rarelySeen(a, instance(1, "2"), 19, 38), Violated, "version"},
 		{"another instance revives", rarelySeen(b, sick(a), 19, 38), Violated, "unhealthy"},
 		{"it does so under a threshold", rarelySeen(b, sick(a), 19, 38).sets(model.UpdateService, 1, 0.5),
-			Holds, "excused: unseen-change"},
+			Holds, "allowed: unseen-change"},
 		{"no revival lies between the polls", rarelySeen(a, sick(a), 10, 19, 28, 38), Violated, "unhealthy"},
 		{"a node misses a revival", ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 20, 50).
 			allObserve(17, 20, sick(a)).observes("n1", 20, 50, a).observes("n3", 20, 50, sick(a)),
@@ -171,7 +171,7 @@ func TestNoLoss(t *testing.T) {
 			observes("n3", 6, 35, a).observes("n3", 35, 55).observes("n3", 60, 100, a), Holds, ""},
 		{"but not for ever", living(100).fault("isolate", 10, 40).observes("n1", 6, 100, a).observes("n2", 6, 100, a).
 			observes("n3", 6, 100), Violated, "n3 does not list"},
-		{"a return after a gap takes a moment", returning(44), Holds, "84 of 117 listed instances judged"},
+		{"a return after a gap takes a moment", returning(44), Holds, "84 of 117 listed instances checked"},
 		{"but no longer", returning(47), Violated, "does not list"},
 		{"a registration takes a moment", living(50).allObserve(0, 5).allObserve(5, 50, a), Holds, ""},
 		{"deregistered", living(50).deregisters("c1", a, 30, 30.1).allObserve(6, 30, a).allObserve(30, 50), Holds, ""},
@@ -244,7 +244,7 @@ func TestNoGhost(t *testing.T) {
 			observes("n1", 13, 50).observes("n2", 13, 50).observes("n3", 2, 50, a),
 			Violated, "n3 lists 10.0.0.1:80#DEFAULT: its deregistration by c1 was acknowledged at 12.100 s"},
 		{"a crash may take a fresh deregistration with it",
-			off(50).fault("crash", 13, 14).allObserve(2, 45, a).allObserve(45, 50), Holds, "1 deregistration excused"},
+			off(50).fault("crash", 13, 14).allObserve(2, 45, a).allObserve(45, 50), Holds, "1 deregistration allowed"},
 		{"or one that a cut has held up",
 			off(60).fault("isolate", 11, 25).fault("kill", 24, 25).allObserve(2, 12, a).allObserve(25, 60, a),
 			Undecided, ""},
@@ -327,7 +327,7 @@ func TestExpiry(t *testing.T) {
 		{"a service of none but silent instances is shown as healthy",
 			ephemeralSketch(80).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 20).allObserve(2, 51,
 				a).allObserve(51, 80),
-			Holds, "1 instance excused: protect-threshold"},
+			Holds, "1 instance allowed: protect-threshold"},
 		{"a live client's instance is removed",
 			silent(80).allObserve(2, 30, a, b).allObserve(30, 31, a).allObserve(31, 36, a, b).
 				allObserve(36, 51, sick(a), b).allObserve(51, 80, b), Violated, "does not list 10.0.0.2:80#DEFAULT"},
@@ -339,7 +339,7 @@ func TestExpiry(t *testing.T) {
 			allObserve(25, 80, b), Violated, "at 25.010 s"},
 		{"a fault may have had it counted anew", silent(130).fault("isolate", 24, 26).allObserve(2, 65, a, b).
 			allObserve(65, 80, sick(a), b).allObserve(80, 130, b), Holds,
-			"1 silence ended in a removal, none early; 1 delay of up to 21.5 s excused: faults restarted the deadline"},
+			"1 silence ended in a removal, none early; 1 delay of up to 21.5 s allowed: faults restarted the deadline"},
 		{"an unknown deregistration may come late",
 			ephemeralSketch(50).registers("c1", a, 1, 1.1).heartbeats("c1", a, 5, 50).mayDeregister("c1", a, 11).
 				allObserve(2, 11, a).allObserve(25, 26).allObserve(26, 50, a), Undecided, "nothing had to expire"},

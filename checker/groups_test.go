@@ -205,7 +205,7 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 		{"the other side, of a connection", connected(cut(lacks("n3", 28), "n3", "n1", "n2")), Holds, ""},
 		{"the other side, until the removal", cut(lacks("n3", 38), "n3", "n1", "n2"), Violated, "n3 does not list"},
 		{"the other side, later", cut(lacks("n3", 46), "n3", "n1", "n2"), Holds,
-			"; 30 of 32 listed instances judged, the others fell into a change or a fault"},
+			"; 30 of 32 listed instances checked, the others fell into a change or a fault"},
 		{"the other side, soon after the heal", cut(lacks("n3", 115), "n3", "n1", "n2"), Holds, ""},
 		{"a bridge reaches all holders", cut(lacks("n2", 60), "n1", "n3"), Violated, "n2 does not list"},
 		{"the bridge may have forwarded the heartbeats", cut(lacks("n2", 60), "n2", "n3"), Holds, ""},
@@ -217,7 +217,7 @@ func TestLiveInstancesAreOwedDuringFaults(t *testing.T) {
 			Violated, "n3 does not list"},
 		{"beside a peer that is starting too", staggered(), Violated, "n3 does not list"},
 		{"which has loaded, and so may hand on an old copy", staggered().logs(56, "n2", run.EventDistroLoaded, nil).
-			tolerating(UnseenChange), Holds, "1 case excused: unseen-change"},
+			tolerating(UnseenChange), Holds, "1 case allowed: unseen-change"},
 		{"unless nodes ask all peers", staggered().logs(56, "n2", run.EventDistroLoaded, nil).tolerating(),
 			Violated, "n3 does not list"},
 		{"a restart without a peer", cut(lacks("n3", 60.5), "n3", "n1", "n2").fault(run.KindKill, 30, 60).on("n3"),
@@ -284,7 +284,7 @@ func TestAnswersAreOwedDuringFaults(t *testing.T) {
 			Violated, "at n3"},
 		{"of a system that needs a majority",
 			cut(ephemeralSketch(100).failsEach("n3", model.Register, 36, 43)).tolerating(NeedsMajority),
-			Holds, "1 outage excused: needs-majority"},
+			Holds, "1 outage allowed: needs-majority"},
 		{"which does not excuse the majority",
 			cut(ephemeralSketch(100).failsEach("n2", model.Register, 42, 49)).tolerating(NeedsMajority),
 			Violated, "at n2"},
@@ -329,7 +329,7 @@ func TestAnExcuseMustLastAsLongAsADivergence(t *testing.T) {
 			tolerating(WallClock)
 	}
 	checkExamples(t, Converged, []example{
-		{"within the recovery", diverged(55), Holds, "1 instance excused: wall-clock"},
+		{"within the recovery", diverged(55), Holds, "1 instance allowed: wall-clock"},
 		{"for good", diverged(200), Violated, "n2 does not list it"},
 	})
 }

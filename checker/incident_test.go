@@ -177,13 +177,13 @@ func TestSubscribersWithoutAPromisedTime(t *testing.T) {
 	bounded := watches(20).pushed("s1", 40, second)
 	bounded.in.Bounds.Push = 10 * time.Second
 	checkExamples(t, Pushed, []example{
-		{"late", watches(20).pushed("s1", 40, second), Holds, "1 subscription excused: late-push"},
+		{"late", watches(20).pushed("s1", 40, second), Holds, "1 subscription allowed: late-push"},
 		{"late for the scenario's bound", bounded, Violated, "longer than 10 s"},
 		{"a lost event", misses().registers("e1", second, 20, 20.1).pushed("s1", 20.5, second).
 			allObserve(21, 41, second, bystander).allObserve(42, 60, second).pushed("s1", 50, second), Violated, "s1"},
 		{"a dead watch whose list is right again", misses().allObserve(42, 60, subject), Violated, "s1"},
 		{"stuck", watches(20), Violated, "s1"},
-		{"the run ends too soon to say that", watches(55), Holds, "1 subscription excused: late-push"},
+		{"the run ends too soon to say that", watches(55), Holds, "1 subscription allowed: late-push"},
 		{"a step back", watches(20).pushed("s1", 21, second).pushed("s1", 30, subject).pushed("s1", 40,
 			second), Violated, "s1"},
 		{"an invented value", watches(20).pushed("s1", 21, instance(1, "x")).pushed("s1", 21.1,

@@ -118,7 +118,7 @@ func TestLinearizable(t *testing.T) {
 		{"stale local reads are allowed here",
 			persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).
 				reads("c2", "n3", model.ReadLocal, 5, 6), Holds, ""},
-		{"observers are not judged",
+		{"observers are not checked",
 			persistentSketch().registers("c1", a("1"), 1, 2).lists("c2", 3, 4, a("1")).observes("n3", 5, 6), Holds, ""},
 		{"nothing read", persistentSketch().registers("c1", a("1"), 1, 2).reads("c2", "n3", model.ReadLocal, 5, 6),
 			Undecided, "0 linearizable reads"},
@@ -135,7 +135,7 @@ func TestLocalReads(t *testing.T) {
 		{"a stale local read",
 			persistentSketch().registers("c1", a, 1, 2).lists("c2", 3, 4, a).reads("c2", "n3", model.ReadLocal, 5, 6),
 			Violated, "local read at n3, 5.000–6.000 s"},
-		{"observers are not judged", persistentSketch().registers("c1", a, 1, 2).observes("n3", 5, 6),
+		{"observers are not checked", persistentSketch().registers("c1", a, 1, 2).observes("n3", 5, 6),
 			Undecided, "0 local reads"},
 		{"no local reads", persistentSketch().registers("c1", a, 1, 2).lists("c2", 3, 4, a), Undecided,
 			"0 local reads"},

@@ -82,7 +82,7 @@ func TestASubscriberHasItsOwnPolling(t *testing.T) {
 func TestAScriptedSubscriberDependsOnItsNode(t *testing.T) {
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		for _, kind := range []run.Kind{run.KindRemoveNode, run.KindKill} {
-			const excused = "excused: pinned-client"
+			const excused = "allowed: pinned-client"
 			checkExamples(t, property, []example{
 				{"its node is gone", scriptedAfter(kind, `"node": 2`), Holds, excused},
 				{"it is pinned", scriptedAfter(kind, `"node": 2, "protocol": "grpc", "pinned": true`), Holds, excused},
@@ -139,10 +139,10 @@ func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
 		return s.pushed("s1", learns).tolerating(ClientTimeout)
 	}
 	checkExamples(t, Pushed, []example{
-		{"at the node that is down", triedAt("n2", 107), Holds, "excused: client-timeout"},
+		{"at the node that is down", triedAt("n2", 107), Holds, "allowed: client-timeout"},
 		{"without the tolerance", triedAt("n2", 107).tolerating(), Violated, "s1"},
 		{"at one that has just restarted", triedAt("n3", 107).fault(run.KindCrash, 90, 99).on("n3"),
-			Holds, "excused: client-timeout"},
+			Holds, "allowed: client-timeout"},
 		{"for too long", triedAt("n2", 130), Violated, "s1"},
 		{"at a node that runs", triedAt("n3", 107), Violated, "s1"},
 		{"the others refuse it", refusedBy(refusedBy(triedAt("n2", 107), "n1", 100.3), "n3", 100.4), Violated, "s1"},
@@ -152,7 +152,7 @@ func TestAConnectionThatWaitsForADeadNodeComesLate(t *testing.T) {
 func TestAPollThatWaitsForADeadNodeComesLate(t *testing.T) {
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{
-			{"one timeout", pollsLate("nacos1", 107, "n1", "n3"), Holds, "excused: client-timeout"},
+			{"one timeout", pollsLate("nacos1", 107, "n1", "n3"), Holds, "allowed: client-timeout"},
 			{"longer", pollsLate("nacos1", 113, "n1", "n3"), Violated, "s1"},
 			{"the pushes outlast it", pollsLate("nacos2", 107, "n1", "n3"), Violated, "s1"},
 			{"all nodes run", pollsLate("nacos1", 107, "n1", "n2", "n3"), Violated, "s1"},
@@ -178,9 +178,9 @@ func TestASubscriberTimesOutOnASlowLink(t *testing.T) {
 	}
 	for _, property := range []Property{NoGhost, Converged, Pushed} {
 		checkExamples(t, property, []example{
-			{"its connection cannot be set up", connects(600 * time.Millisecond), Holds, "excused: client-timeout"},
+			{"its connection cannot be set up", connects(600 * time.Millisecond), Holds, "allowed: client-timeout"},
 			{"there is time for that", connects(400 * time.Millisecond), Violated, "s1"},
-			{"until its next poll", fails(600*time.Millisecond, 122), Holds, "excused: client-timeout"},
+			{"until its next poll", fails(600*time.Millisecond, 122), Holds, "allowed: client-timeout"},
 			{"longer", fails(600*time.Millisecond, 170), Violated, "s1"},
 			{"the link was fast enough", fails(100*time.Millisecond, 122), Violated, "s1"},
 		})
@@ -228,7 +228,7 @@ func TestHealthThatCannotBeCheckedIsCounted(t *testing.T) {
 	// n3 last hears a heartbeat of 30 s. It owes health until 45 s, and presence until 60 s. n2 need not know the
 	// heartbeat of 35 s either, and that of 40 s is due only after its list of 45 s.
 	cut := alive(120).onLinks(run.KindIsolate, 38, 70, "n3", "n1", "n2").allObserve(7, 120, subject).judged(t, NoLoss)
-	require.Contains(t, cut.Reason, "; 31 of the judged allowed either health")
+	require.Contains(t, cut.Reason, "; 31 of those could be healthy or unhealthy")
 	require.Empty(t, cut.Unchecked)
 }
 
@@ -345,7 +345,7 @@ func TestAPeerThatIsStartingMayHaveLoadedAlready(t *testing.T) {
 		{"it has always reached n2", restarts(30).tolerating(UnseenChange), Violated, "n3 does not list"},
 		{"it had nobody to load from", apart(restarts(30)).tolerating(UnseenChange), Violated, "n3 does not list"},
 		{"it had a peer that lacked the instance", apart(restarts(48)).tolerating(UnseenChange), Holds,
-			"excused: unseen-change"},
+			"allowed: unseen-change"},
 		{"without the tolerance", apart(restarts(48)), Violated, "n3 does not list"},
 	})
 }
@@ -376,7 +376,7 @@ func TestAPausedNodeMissesUpdatesHoweverLongItHasBeenGone(t *testing.T) {
 	}
 	checkExamples(t, AsWritten, []example{
 		{"it resumes with its old copy", reverts(run.KindPause, 52).observes("n1", 7, 9, subject), Holds,
-			"excused: lost-update"},
+			"allowed: lost-update"},
 		{"it stays paused", reverts(run.KindPause, 0), Violated, "wrote"},
 		{"it restarts without a copy", reverts(run.KindKill, 52), Violated, "wrote"},
 	})
@@ -444,7 +444,7 @@ func TestAScriptHasItsOwnTimeout(t *testing.T) {
 		hangs.does("writer", model.Observe, "n3", from, from+3, model.Fail, func(_, _ *model.Record) {})
 	}
 	checkExamples(t, Available, []example{
-		{"it only observes", polls(observes, 300*time.Millisecond, 0.5), Holds, "excused: pinned-client"},
+		{"it only observes", polls(observes, 300*time.Millisecond, 0.5), Holds, "allowed: pinned-client"},
 		{"without the tolerance", polls(observes, 300*time.Millisecond, 0.5).tolerating(), Violated, "at n3"},
 		{"another client waits long enough", hangs, Violated, "at n3"},
 		{"the link is fast enough", polls(observes, 20*time.Millisecond, 0.5), Violated, "at n3"},
@@ -473,7 +473,7 @@ func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
 	}
 	checkExamples(t, NoLoss, []example{
 		{"the deregistration reaches the old copy first", renewed, Holds, ""},
-		{"one is missed while the group notices a loss", missed(38), Holds, "excused: forwarded-heartbeat"},
+		{"one is missed while the group notices a loss", missed(38), Holds, "allowed: forwarded-heartbeat"},
 		{"none is missed afterwards", missed(48), Violated, "unhealthy"},
 	})
 
@@ -485,7 +485,7 @@ func TestNotEveryAcknowledgedHeartbeatIsHeard(t *testing.T) {
 			tolerating(ForwardedHeartbeat)
 	}
 	checkExamples(t, Expiry, []example{
-		{"the last one stays behind the cut", cutOff(21.5, 47), Holds, "excused: forwarded-heartbeat"},
+		{"the last one stays behind the cut", cutOff(21.5, 47), Holds, "allowed: forwarded-heartbeat"},
 		{"without the tolerance", cutOff(21.5, 47).tolerating(), Violated, "too early"},
 		{"it had time to spread", cutOff(27, 47), Violated, "too early"},
 	})

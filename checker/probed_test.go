@@ -35,7 +35,7 @@ func TestChecksThatTimeOutExplainOnlyAProtectedList(t *testing.T) {
 			allObserve(22, 30, a, sick(b)).observes("n1", 55, 56, listed...).tolerating(ProbeTimeout)
 	}
 	checkExamples(t, Probed, []example{
-		{"all are shown as healthy", lists(a, b), Holds, "1 instance excused: probe-timeout"},
+		{"all are shown as healthy", lists(a, b), Holds, "1 instance allowed: probe-timeout"},
 		{"only the dead one is", lists(sick(a), b), Violated, "as healthy"},
 	})
 }

@@ -23,7 +23,7 @@ import (
 //     checker/internal/lists/repeats.go is a short example.
 //  3. Say which scenarios can decide it in scenarios/defaults_expect.go, and which registries promise it in
 //     internal/runner/system/contract.go.
-//  4. Add its advice to checker/story/advice.go, its line to reports/meanings.go, and its definition to
+//  4. Add its advice to checker/story/advice.go, its phrase to checker/verdict/phrase.go, and its definition to
 //     docs/reference/properties.md. Run make generate.
 //  5. Test it on a history that violates it, and with a defect of the node (scenarios/defects.go).
 var guarantees = []guarantee{

@@ -153,7 +153,7 @@ func TestPushed(t *testing.T) {
 			grows("").fault("isolate", 15, 30).pushed("s1", 5, a).pushed("s1", 52, a, east), Violated, "from 20.010 s"},
 		{"health is pushed", turnsSick(), Violated, "unhealthy"},
 		{"a new threshold is not", turnsSick().sets(model.UpdateService, 19, 0), Holds,
-			"not judged: health in 1 subscription"},
+			"not checked: health in 1 subscription"},
 		{"its node had missed the threshold", pushedAfterCut("n1", "n2", "n3"), Holds, ""},
 		{"only another node had", pushedAfterCut("n3", "n1", "n2"), Violated, "unhealthy"},
 		{"only the subscriber was cut off", ephemeralSketch(60).onLinks("isolate", 15, 25, "clients", "n1").
@@ -182,7 +182,7 @@ func TestASubscriberHasUntilItsNextPollOnlyAfterALongPause(t *testing.T) {
 		{"by the next poll", corrected(paused(), 70), Holds, ""},
 		{"long after it", corrected(paused(), 85), Violated, "10.0.0.2:80#east"},
 		{"without a pause", corrected(relisted, 70), Violated, "10.0.0.2:80#east"},
-		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 flawed list excused: former-member"},
+		{"a former member needs a tolerance", corrected(unlisted, 70), Holds, "1 flawed list allowed: former-member"},
 	})
 }
 
@@ -195,7 +195,7 @@ func TestAPollThatWaitedInAPausedNodeProvesNoNewOne(t *testing.T) {
 		return s.pushed("s1", 54, subject).pushed("s1", when, subject, bystander).tolerating(ClientTimeout)
 	}
 	checkExamples(t, Pushed, []example{
-		{"it polls after its backoff", learns(75), Holds, "excused: client-timeout"},
+		{"it polls after its backoff", learns(75), Holds, "allowed: client-timeout"},
 		{"it takes longer", learns(100), Violated, "s1"},
 		{"without the tolerance", learns(75).tolerating(), Violated, "s1"},
 	})

@@ -59,7 +59,7 @@ func TestCallsThatKeepFailingNowAndThen(t *testing.T) {
 		{"different writes", losesOne(calm(), 20).recovers("n2", model.Update, 40, 40), Violated, "at n2"},
 		{"reads in a minority", cut().failsEvery(5, "n1", model.Query, 40, 90), Violated, "at n1"},
 		{"if reads need a majority", cut().failsEvery(5, "n1", model.Query, 40, 90).tolerating(NeedsMajority), Holds,
-			"excused: needs-majority"},
+			"allowed: needs-majority"},
 	})
 }
 

@@ -46,7 +46,7 @@ func TestReleased(t *testing.T) {
 		{"sockets", left(func(u *run.Resources) { u.Descriptors += 7 }), verdict.Violated, "sockets and files"},
 		{"sockets to peers", left(func(u *run.Resources) { u.PeerSockets += 37 }), verdict.Violated, "between nodes"},
 		{"heap", left(func(u *run.Resources) { u.Heap += 2 << 20 }), verdict.Violated, "heap"},
-		{"ended goroutines", ended(500, verdict.EndedGoroutines), verdict.Holds, "excused: ended-goroutines"},
+		{"ended goroutines", ended(500, verdict.EndedGoroutines), verdict.Holds, "allowed: ended-goroutines"},
 		{"too few ended goroutines", ended(300, verdict.EndedGoroutines), verdict.Violated, "heap"},
 		{"ended goroutines without the tolerance", ended(500), verdict.Violated, "heap"},
 		{"one entry", left(func(u *run.Resources) { u.Entries["subscriptions"]++ }), verdict.Violated, "subscriptions"},
@@ -69,11 +69,11 @@ func TestReleased(t *testing.T) {
 					Instance: &model.Instance{Port: port},
 				})
 			}
-		}, verdict.Holds, "memory is not judged"},
+		}, verdict.Holds, "memory is not checked"},
 		{"data", left(func(u *run.Resources) { u.Heap, u.Stored = 4<<20, 1<<20 }), verdict.Holds, ""},
 		{
 			"no figure", left(func(u *run.Resources) { u.Heap, u.Entries = 0, nil }),
-			verdict.Holds, "memory is not judged",
+			verdict.Holds, "memory is not checked",
 		},
 		{
 			"no figure and a leak", left(func(u *run.Resources) { u.Heap, u.Goroutines = 0, 100 }),

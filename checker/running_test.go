@@ -35,7 +35,7 @@ func exitsUnder(kind run.Kind, reason string) *sketch {
 const nilPointer = "exit status 2, panic: runtime error: invalid memory address"
 
 func TestAnExitUnderADiskFault(t *testing.T) {
-	const counted = "1 exit excused: exit-on-disk-fault"
+	const counted = "1 exit allowed: exit-on-disk-fault"
 	checkExamples(t, Running, []example{
 		{"a deliberate panic", exitsUnder(run.KindFullDisk, "exit status 2, panic: no space left"), Holds, counted},
 		{"a runtime error on damaged data", exitsUnder(run.KindBitRot, nilPointer), Holds, counted},
@@ -65,13 +65,13 @@ func TestAnExitNeedsAFailedCall(t *testing.T) {
 		return s
 	}
 	checkExamples(t, Running, []example{
-		{"a call failed", exitsUnder(run.KindFailCall, refuses).failedCallAt(5.5), Holds, "1 exit excused"},
+		{"a call failed", exitsUnder(run.KindFailCall, refuses).failedCallAt(5.5), Holds, "1 exit allowed"},
 		{"none did", exitsUnder(run.KindFailCall, refuses).failedCallAt(0), Violated, "failed no call of that process"},
-		{"the calls were not seen", exitsUnder(run.KindFailCall, refuses), Holds, "1 exit excused"},
-		{"bit rot fails no call", exitsUnder(run.KindBitRot, refuses).failedCallAt(0), Holds, "1 exit excused"},
-		{"a call failed before the repair", afterRepair().failedCallAt(9), Holds, "1 exit excused"},
+		{"the calls were not seen", exitsUnder(run.KindFailCall, refuses), Holds, "1 exit allowed"},
+		{"bit rot fails no call", exitsUnder(run.KindBitRot, refuses).failedCallAt(0), Holds, "1 exit allowed"},
+		{"a call failed before the repair", afterRepair().failedCallAt(9), Holds, "1 exit allowed"},
 		{"only another process had met the fault", afterRepair().failedCallAt(0), Violated, "failed no call"},
-		{"an earlier fault has just failed a call", secondFault(4).failedCallAt(3), Holds, "1 exit excused"},
+		{"an earlier fault has just failed a call", secondFault(4).failedCallAt(3), Holds, "1 exit allowed"},
 		{"that was repaired long ago", secondFault(0.5).failedCallAt(0.2), Violated, "the log has a gap"},
 	})
 }
@@ -88,7 +88,7 @@ func missesRestart(restart float64) *sketch {
 
 func TestANodeThatExitsAfterItsRestartStaysDown(t *testing.T) {
 	checkExamples(t, Available, []example{
-		{"the restart came just too soon", missesRestart(10.5), Undecided, "1 outage excused: exit-after-repair"},
+		{"the restart came just too soon", missesRestart(10.5), Undecided, "1 outage allowed: exit-after-repair"},
 		{"without the tolerance", missesRestart(10.5).tolerating(), Violated, "at n3"},
 		{"the restart came before the repair", missesRestart(9), Violated, "at n3"},
 	})
@@ -113,17 +113,17 @@ func TestRunning(t *testing.T) {
 		{"the run comes to its end", persistentSketch(), Holds, "none of 3 servers"},
 		{"a server panics", ended("n2"), Violated, "panic: no log"},
 		{"the clients do", ended("clients"), Undecided, "interrupted"},
-		{"a wiped server refuses", exitsAfterWipe("exit status 1: avoided a panic: no log"), Holds, "1 exit excused"},
+		{"a wiped server refuses", exitsAfterWipe("exit status 1: avoided a panic: no log"), Holds, "1 exit allowed"},
 		{"it panics", exitsAfterWipe("exit status 2, panic: nil map, in main.load()"), Violated, "panic: nil map"},
 		{"its runtime fails", exitsAfterWipe("exit status 2, fatal error: out of memory"), Violated, "fatal error"},
 		{"it loops", exitsAfterWipe("exit status 152, it never waits"), Violated, "exit status 152"},
 		{"it traps", exitsAfterWipe("exit status 134, wasm error: unreachable"), Violated, "exit status 134"},
 		{"a signal ends it", exitsAfterWipe("signal: segmentation fault"), Violated, "segmentation fault"},
 		{"a shell reports that", exitsAfterWipe("exit status 139: Segmentation fault"), Violated, "status 139"},
-		{"it exits with -1", exitsAfterWipe("exit status 255: no log"), Holds, "1 exit excused"},
-		{"it quotes a signal", exitsAfterWipe("exit status 13: signal: no log"), Holds, "1 exit excused"},
-		{"muster was killed before it recorded tolerances", unrecorded, Holds, "1 exit excused"},
+		{"it exits with -1", exitsAfterWipe("exit status 255: no log"), Holds, "1 exit allowed"},
+		{"it quotes a signal", exitsAfterWipe("exit status 13: signal: no log"), Holds, "1 exit allowed"},
+		{"muster was killed before it recorded tolerances", unrecorded, Holds, "1 exit allowed"},
 		{"etcd refuses", exitsAfterWipe("exit status 2, panic: tocommit(9) is out of range [lastIndex(0)]. " +
-			"Was the raft log corrupted, truncated, or lost?"), Holds, "1 exit excused"},
+			"Was the raft log corrupted, truncated, or lost?"), Holds, "1 exit allowed"},
 	})
 }

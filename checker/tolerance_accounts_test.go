@@ -21,7 +21,7 @@ func TestANodeWithAccountsServesOnlyAfterALeader(t *testing.T) {
 		return s.tolerating(AccountsNeedLeader)
 	}
 	checkExamples(t, Available, []example{
-		{"it starts behind the cut", refuses(`"accounts": {}`, 30), Holds, "excused: accounts-need-leader"},
+		{"it starts behind the cut", refuses(`"accounts": {}`, 30), Holds, "allowed: accounts-need-leader"},
 		{"it has served before", refuses(`"accounts": {}`, 0), Violated, "at n3"},
 		{"it has served since", refuses(`"accounts": {}`, 30).observes("n3", 40, 41), Violated, "at n3"},
 		{"there are no accounts", refuses("", 30), Violated, "at n3"},
@@ -42,14 +42,14 @@ func TestANodeWithoutItsAccountsSharesTheExcusesOfAnElection(t *testing.T) {
 	}
 	served := func() *sketch { return slow(accounts).observes("n2", 10, 11) }
 	checkExamples(t, Available, []example{
-		{"votes travel too slowly", slow(accounts), Holds, "excused: peer-timeout"},
+		{"votes travel too slowly", slow(accounts), Holds, "allowed: peer-timeout"},
 		{"a member is cut off before the first leader",
-			refuses(accounts).onLinks(run.KindIsolate, 3, 0, "n1", "n2", "n3"), Holds, "excused: empty-node"},
+			refuses(accounts).onLinks(run.KindIsolate, 3, 0, "n1", "n2", "n3"), Holds, "allowed: empty-node"},
 		{"it has served", served(), Violated, "at n2"},
-		{"it has restarted since", served().fault(run.KindKill, 14, 15).on("n2"), Holds, "excused: peer-timeout"},
+		{"it has restarted since", served().fault(run.KindKill, 14, 15).on("n2"), Holds, "allowed: peer-timeout"},
 		{"it never hears the leader", refuses(accounts).onLinks(run.KindSlowLink, 3, 0, "n2", "n1", "n3").
 			with(delayed(time.Second)).logs(2, "n1", run.EventRaftLeader, map[string]any{"leader": "10.0.0.1:8848"}),
-			Holds, "excused: peer-timeout"},
+			Holds, "allowed: peer-timeout"},
 		{"nothing holds up the election", refuses(accounts), Violated, "at n2"},
 		{"there are no accounts", slow(""), Violated, "at n2"},
 		{"accounts need no leader", slow(accounts).tolerating(PeerTimeout), Violated, "at n2"},
@@ -65,7 +65,7 @@ func TestAHandshakeOverASlowLinkTakesTooLong(t *testing.T) {
 	}
 	const accounts, slow = `"accounts": {}`, 800 * time.Millisecond
 	checkExamples(t, Available, []example{
-		{"a write needs the leader", fails(accounts, slow, model.Register), Undecided, "excused: peer-timeout"},
+		{"a write needs the leader", fails(accounts, slow, model.Register), Undecided, "allowed: peer-timeout"},
 		{"a local read does not", fails(accounts, slow, model.Query), Violated, "at n2"},
 		{"the link is fast enough", fails(accounts, slow/2, model.Register), Violated, "at n2"},
 		{"there is no handshake", fails("", slow, model.Register), Violated, "at n2"},
@@ -84,7 +84,7 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 	}
 	const accounts = `"accounts": {}`
 	checkExamples(t, Available, []example{
-		{"the clock is wrong", refuses(accounts, 403, 85), Holds, "excused: token-clock"},
+		{"the clock is wrong", refuses(accounts, 403, 85), Holds, "allowed: token-clock"},
 		{"it has long been right", refuses(accounts, 403, 30), Violated, "at n3"},
 		{"the error is another", refuses(accounts, 500, 85), Violated, "at n3"},
 		{"there are no accounts", refuses("", 403, 85), Violated, "at n3"},
@@ -101,11 +101,11 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		return s.tolerating(TokenClock)
 	}
 	checkExamples(t, Pushed, []example{
-		{"it backs off", lags(29, 403, 80), Holds, "excused: token-clock"},
+		{"it backs off", lags(29, 403, 80), Holds, "allowed: token-clock"},
 		{"it never tries again", lags(29, 403, 140), Violated, "s1"},
 		{"it was refused before the fault", lags(20, 403, 80), Violated, "s1"},
 		{"its poll failed for another reason", lags(29, 500, 80), Violated, "s1"},
-		{"it subscribes again", lags(32, 403, 35).speaking(model.GRPC, "nacos2"), Holds, "excused: token-clock"},
+		{"it subscribes again", lags(32, 403, 35).speaking(model.GRPC, "nacos2"), Holds, "allowed: token-clock"},
 		{"a connection does not back off", lags(29, 403, 80).speaking(model.GRPC, "nacos2"), Violated, "s1"},
 		{"it has been served since", lags(29, 403, 80).pushed("s1", 62, subject), Violated, "s1"},
 	})
@@ -120,7 +120,7 @@ func TestAWrongClockMakesTokensExpire(t *testing.T) {
 		return s.tolerating(TokenClock)
 	}
 	checkExamples(t, NoGhost, []example{
-		{"the connection keeps it", rewrites(model.GRPC, "n1", 63), Holds, "excused: token-clock"},
+		{"the connection keeps it", rewrites(model.GRPC, "n1", 63), Holds, "allowed: token-clock"},
 		{"a connection to another node does not", rewrites(model.GRPC, "n2", 63), Violated, "10.0.0.1"},
 		{"not for ever", rewrites(model.GRPC, "n1", 100), Violated, "10.0.0.1"},
 		{"a request over HTTP does not", rewrites(model.HTTP, "n1", 63), Violated, "10.0.0.1"},

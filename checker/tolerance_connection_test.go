@@ -21,7 +21,7 @@ func TestAStaleConnectionExcusesItsHealthButNoAbsence(t *testing.T) {
 		return s.observes("n2", 61, 62, listed...).allObserve(85, 99, current).tolerating(StaleConnection)
 	}
 	checkExamples(t, NoLoss, []example{
-		{"it was unhealthy", moved(sick(old), sick(old), current), Holds, "excused: stale-connection"},
+		{"it was unhealthy", moved(sick(old), sick(old), current), Holds, "allowed: stale-connection"},
 		{"it was healthy", moved(old, sick(current)), Violated, ""},
 		{"it was disabled", moved(disabled), Violated, ""},
 	})
@@ -43,7 +43,7 @@ func TestAConnectionThatExpiredBeforeTheCutExcusesNothing(t *testing.T) {
 	}
 	checkExamples(t, NoGhost, []example{
 		{"it had expired", movedAfter(40), Violated, ""},
-		{"it was alive at the cut", movedAfter(95), Undecided, "excused: stale-connection"},
+		{"it was alive at the cut", movedAfter(95), Undecided, "allowed: stale-connection"},
 	})
 }
 
@@ -64,7 +64,7 @@ func TestAnOldConnectionStaysHidden(t *testing.T) {
 	keeping, distant := killed(16), killed(30)
 	keeping.in.Run.Traits = &run.Traits{}
 	distant.in.Run.ZoneDelay = at(0.2)
-	const excused = "excused: stale-connection"
+	const excused = "allowed: stale-connection"
 	checkExamples(t, AsWritten, []example{
 		{"after the move has spread", killed(16), Violated, "twice"},
 		{"before", killed(13), Holds, excused},

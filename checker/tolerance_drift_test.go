@@ -26,7 +26,7 @@ func TestDriftedTimersExpireAtDifferentTimes(t *testing.T) {
 			observes("n1", from, from+8, odd).observes("n1", from+9, 120, usual...)
 	}
 	checkExamples(t, Converged, []example{
-		{"the others follow", expires(320_000, 77), Holds, "excused: drifted-timer"},
+		{"the others follow", expires(320_000, 77), Holds, "allowed: drifted-timer"},
 		{"they keep it for too long", expires(320_000, 90), Violated, "n2"},
 		{"the clock has gained little", expires(50_000, 77), Violated, "n2"},
 		{"it returns long afterwards", differs(100, nil, subject), Violated, "n1"},

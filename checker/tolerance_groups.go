@@ -74,6 +74,6 @@ func withExcused(v verdict.Verdict, name verdict.Tolerance, failed []verdict.Evi
 	if len(failed) == conclude.MaxEvidence {
 		counted = "at least " + counted
 	}
-	v.Reason += fmt.Sprintf("; %s excused: %s", counted, name)
+	v.Reason += fmt.Sprintf("; %s allowed: %s", counted, name)
 	return v
 }

@@ -16,7 +16,7 @@ func TestADiskFaultJustAfterAStartIsACountedTolerance(t *testing.T) {
 			tolerating(tolerances...)
 	}
 	checkExamples(t, Available, []example{
-		{"during the start", stuck(11.1, EarlyDiskFault), Holds, "1 case excused: early-disk-fault"},
+		{"during the start", stuck(11.1, EarlyDiskFault), Holds, "1 case allowed: early-disk-fault"},
 		{"without the tolerance", stuck(11.1), Violated, "at n1"},
 		{"after the start", stuck(13, EarlyDiskFault), Violated, "at n1"},
 	})

@@ -148,7 +148,7 @@ func untimed() *sketch {
 func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 	// stale has a node miss a deregistration.
 	stale := func(node string) *sketch { return outlived(70).observes(node, 80, 81, subject, bystander) }
-	const excused = "excused: needs-majority"
+	const excused = "allowed: needs-majority"
 	checkExamples(t, NoGhost, []example{
 		{"the node's own disk", stale("n3").onBadDisk("n3").tolerating(NeedsMajority), Holds, excused},
 		{"the leader's disk", stale("n2").onBadDisk("n1").tolerating(NeedsMajority), Holds, excused},
@@ -157,24 +157,24 @@ func TestAnOldListIsExcusedAsFarAsItsCauseReaches(t *testing.T) {
 		{"any replica may answer", stale("n2").onBadDisk("n3").readingAnyReplica().tolerating(NeedsMajority), Holds,
 			excused},
 		{"its node returns with an old entry", restoredBy(70).tolerating(SlowFailover), Holds,
-			"excused: slow-failover"},
+			"allowed: slow-failover"},
 		{"one cause follows another", outlived(35).fault(run.KindClockFreeze, 30, 45).onBadDisk("n3").
 			observes("n3", 80, 81, subject, bystander).tolerating(NeedsMajority, WallClock), Holds, excused},
 	})
 	checkExamples(t, NoLoss, []example{
 		{"it was registered during the fault", outlived(2).onBadDisk("n3").registers("c3", instance(3, "1"), 50, 50.1).
 			observes("n3", 58, 59, subject).tolerating(NeedsMajority), Holds, excused},
-		{"it belongs to the lost node", lostWithItsNode().tolerating(SlowFailover), Holds, "excused: slow-failover"},
+		{"it belongs to the lost node", lostWithItsNode().tolerating(SlowFailover), Holds, "allowed: slow-failover"},
 		{"the paused node led", lostAround(run.KindPause, 80, 80).becomes(1, "n2", "leader").
-			becomes(43, "n1", "leader").tolerating(PausedLeader), Holds, "excused: paused-leader"},
+			becomes(43, "n1", "leader").tolerating(PausedLeader), Holds, "allowed: paused-leader"},
 		{"a restarted node replays its log", outlived(2).fault(run.KindKill, 40, 41).on("n3").observes("n3", 42, 43).
-			tolerating(SlowFailover), Holds, "excused: slow-failover"},
+			tolerating(SlowFailover), Holds, "allowed: slow-failover"},
 	})
 	checkExamples(t, Durable, []example{
 		{"it was written just after the failover began", persistentSketch().registers("c1", bystander, 1, 1.1).
 			becomes(1, "n1", "leader").fault(run.KindKill, 40, 0).on("n3").registers("c1", subject, 41, 41.1).
 			observes("n2", 50, 51, bystander).allObserve(90, 91, subject, bystander).tolerating(SlowFailover),
-			Holds, "excused: slow-failover"},
+			Holds, "allowed: slow-failover"},
 	})
 	checkExamples(t, Available, []example{
 		{"a read goes to the bad disk",

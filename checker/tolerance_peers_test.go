@@ -39,21 +39,21 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 			with(func(s *run.Injection) { s.Delay, s.Share = mean, 0.4 })
 	}
 	checkExamples(t, NoLoss, []example{
-		{"late packets make a node seem down", tail(400*time.Millisecond, "n1", 44), Holds, "excused: peer-timeout"},
+		{"late packets make a node seem down", tail(400*time.Millisecond, "n1", 44), Holds, "allowed: peer-timeout"},
 		{"it has long been up despite them", tail(400*time.Millisecond, "n1", 70), Violated, "n3"},
 		{"no packet is that late", tail(200*time.Millisecond, "n1", 44), Violated, "n3"},
 		{"they are late on another link", tail(400*time.Millisecond, "n2", 44), Violated, "n3"},
 		{"the suspect is really down", tail(400*time.Millisecond, "n1", 110).fault(run.KindKill, 60, 0).on("n3").
 			logs(61, "n1", run.EventMemberState, map[string]any{"member": "n3", "state": "DOWN"}).
 			observes("n1", 100, 101), Violated, "n1 does not list"},
-		{"a stalled node seems down", stalls(time.Second, 44), Holds, "excused: peer-timeout"},
+		{"a stalled node seems down", stalls(time.Second, 44), Holds, "allowed: peer-timeout"},
 		{"it has long been up again", stalls(time.Second, 70), Violated, "n3"},
 		{"its stalls were short", stalls(100*time.Millisecond, 44), Violated, "n3"},
-		{"large messages are lost", loses(`"batchers": 1, "ballast": true`), Holds, "excused: peer-timeout"},
+		{"large messages are lost", loses(`"batchers": 1, "ballast": true`), Holds, "allowed: peer-timeout"},
 		{"padded metadata are no excuse", loses(`"ballast": true`), Violated, "n3"},
 		{"small ones get through", loses(""), Violated, "n3"},
 		{"it serves before it has loaded", startsBehind(600*time.Millisecond, 45).tolerating(PeerTimeout), Holds,
-			"1 instance excused: peer-timeout"},
+			"1 instance allowed: peer-timeout"},
 		{"an election is no reason", alive(120).fault(run.KindSlowDisk, 3, 0).on("n1", "n2", "n3").
 			with(delayed(150*time.Millisecond)).becomes(20, "n2", "candidate").observes("n3", 60, 61).
 			tolerating(PeerTimeout), Violated, "n3"},
@@ -87,16 +87,16 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		return s
 	}
 	checkExamples(t, Available, []example{
-		{"a member is cut off before the first leader", cut(), Undecided, "excused: empty-node"},
-		{"one node of the majority is empty", led(cut(), "n1", "n2"), Undecided, "excused: empty-node"},
+		{"a member is cut off before the first leader", cut(), Undecided, "allowed: empty-node"},
+		{"one node of the majority is empty", led(cut(), "n1", "n2"), Undecided, "allowed: empty-node"},
 		{"the majority has had a leader", led(cut(), "n2", "n3"), Violated, "at n2"},
 		{"without the tolerance", cut().tolerating(), Violated, "at n2"},
 		{"all members answer", fails(), Violated, "at n2"},
-		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Undecided, "excused: peer-timeout"},
-		{"a leader loses its lease", elects(slow(300*time.Millisecond, "n1"), 0), Undecided, "excused: peer-timeout"},
+		{"votes travel too slowly", elects(slow(600*time.Millisecond, "n1"), 0), Undecided, "allowed: peer-timeout"},
+		{"a leader loses its lease", elects(slow(300*time.Millisecond, "n1"), 0), Undecided, "allowed: peer-timeout"},
 		{"a leader is promised", elects(slow(350*time.Millisecond, "n1"), 0).electingWithin(1000), Violated, "at n2"},
 		{"the links are fast enough", elects(slow(150*time.Millisecond, "n1"), 0), Violated, "at n2"},
-		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Undecided, "excused: peer-timeout"},
+		{"they are written too slowly", elects(disks(150*time.Millisecond), 0), Undecided, "allowed: peer-timeout"},
 		{"the disks are fast enough", elects(disks(50*time.Millisecond), 0), Violated, "at n2"},
 		{"a majority's are", elects(disks(150*time.Millisecond).on("n1"), 0), Violated, "at n2"},
 		{"the candidate has found its leader", elects(disks(150*time.Millisecond), 0).
@@ -107,14 +107,14 @@ func TestNodesThatCannotReachEachOtherInTime(t *testing.T) {
 		{"the candidate is gone", led(disks(150*time.Millisecond).on("n2", "n3"), "n2", "n3").
 			becomes(20, "n1", "candidate").step(run.KindKill, 22, "n1"), Violated, "at n2"},
 		{"the candidate has its majority again", elects(disks(150*time.Millisecond), 0).
-			fault(run.KindKill, 25, 30).on("n1", "n3"), Undecided, "excused: peer-timeout"},
+			fault(run.KindKill, 25, 30).on("n1", "n3"), Undecided, "allowed: peer-timeout"},
 		{"it has restarted as a follower", elects(led(disks(150*time.Millisecond), "n1", "n2", "n3"), 0).
 			fault(run.KindKill, 25, 30).on("n2"), Violated, "at n2"},
 		{"only a few packets are late", led(fails(), "n1", "n2", "n3").onLinks(run.KindLongTail, 3, 0, "n1", "n2").
 			with(delayed(time.Second)), Violated, "at n2"},
 		{"the election is over", elects(disks(150*time.Millisecond), 30), Violated, "at n2"},
 		{"they had a leader", led(slow(600*time.Millisecond, "n1"), "n1", "n2", "n3"), Violated, "at n2"},
-		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Undecided, "excused: peer-timeout"},
+		{"they are 1 s apart", led(slow(time.Second, "n1"), "n1", "n2", "n3"), Undecided, "allowed: peer-timeout"},
 		{"only the clients are", led(slow(time.Second, "clients"), "n1", "n2", "n3"), Violated, "at n2"},
 	})
 }
@@ -132,12 +132,12 @@ func TestAForwardedPersistentWriteCrossesASlowLinkTwice(t *testing.T) {
 		return fails(model.HTTP, delay, after).speaking(model.HTTP, "nacos1")
 	}
 	checkExamples(t, Available, []example{
-		{"nacos1 also waits to see the write", nacos1(150*time.Millisecond, 2), Undecided, "excused: peer-timeout"},
+		{"nacos1 also waits to see the write", nacos1(150*time.Millisecond, 2), Undecided, "allowed: peer-timeout"},
 		{"nacos1 fails before the timeout", nacos1(150*time.Millisecond, 1), Violated, "no register request"},
 		{"nacos1 has a fast link", nacos1(120*time.Millisecond, 2), Violated, "no register request"},
-		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Undecided, "excused: peer-timeout"},
+		{"over HTTP", fails(model.HTTP, 600*time.Millisecond, 1), Undecided, "allowed: peer-timeout"},
 		{"it is too early for a timeout", fails(model.HTTP, 400*time.Millisecond, 1), Violated, "no register request"},
-		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Undecided, "excused: peer-timeout"},
+		{"forwarding times out", fails(model.HTTP, 400*time.Millisecond, 2), Undecided, "allowed: peer-timeout"},
 		{"the link is fast enough", fails(model.HTTP, 150*time.Millisecond, 2), Violated, "no register request"},
 		{"gRPC forwards nothing", fails(model.GRPC, 600*time.Millisecond, 2), Violated, "no register request"},
 	})
@@ -150,7 +150,7 @@ func TestAFaultDuringTheFirstStart(t *testing.T) {
 			observes("n1", serves, 60).allObserve(60, 70).tolerating(EmptyNode)
 	}
 	checkExamples(t, Available, []example{
-		{"it serves soon", starts(1.4, 7), Holds, "excused: empty-node"},
+		{"it serves soon", starts(1.4, 7), Holds, "allowed: empty-node"},
 		{"without the tolerance", starts(1.4, 7).tolerating(), Violated, "at n1"},
 		{"it takes too long", starts(1.4, 25), Violated, "at n1"},
 		{"the fault is harmless", starts(1.4, 7).with(func(s *run.Injection) { s.Kind = run.KindClockJump }),

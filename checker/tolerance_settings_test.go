@@ -46,20 +46,20 @@ func TestANodeStaysColdIfItsPeersDieSoonAfterACommonStart(t *testing.T) {
 		return refusing("n1", 100).fault(run.KindCrash, 15, 16).on("n1", "n2", "n3").
 			fault(run.KindKill, at, 0).on("n2", "n3").tolerating(ColdStart)
 	}
-	require.Contains(t, losesPeers(19).judged(t, Available).Reason, "excused: cold-start")
+	require.Contains(t, losesPeers(19).judged(t, Available).Reason, "allowed: cold-start")
 	require.Equal(t, Violated, losesPeers(40).judged(t, Available).Outcome)
 }
 
 func TestAnExceptedPropertyIsJudgedWithoutTheGrantedTolerances(t *testing.T) {
 	s := under(`{"granted": {"tolerances": ["no-expiry"], "except": ["expiry"]}}`, keepsSilent()).tolerating(NoExpiry)
 	require.Equal(t, Violated, s.judged(t, Expiry).Outcome)
-	require.Contains(t, s.judged(t, NoGhost).Reason, "excused: no-expiry")
+	require.Contains(t, s.judged(t, NoGhost).Reason, "allowed: no-expiry")
 }
 
 func TestAToleranceThatTheScenarioListsHasNoException(t *testing.T) {
 	const scenario = `{"tolerances": ["no-expiry"], "granted": {"tolerances": ["no-expiry"], "except": ["no-ghost"]}}`
 	require.Contains(t, under(scenario, keepsSilent()).tolerating(NoExpiry).judged(t, NoGhost).Reason,
-		"excused: no-expiry")
+		"allowed: no-expiry")
 }
 
 func TestNoExpiryMovesOnlyTheDeadline(t *testing.T) {

@@ -15,7 +15,7 @@ func TestOnlyAStallExcusesOverdueWork(t *testing.T) {
 		s.in.Assertions[0].Details = `{"waited_ms":10000}`
 		return s
 	}
-	const excused = "1 failed assertion excused: stalled-work"
+	const excused = "1 failed assertion allowed: stalled-work"
 	checkExamples(t, Asserted, []example{
 		{"a slow processor", overdue(run.KindSlowCPU, 10, 21), Holds, excused},
 		{"a stall that outlasts its step", overdue(run.KindStallCall, 10, 11).with(delayed(12 * time.Second)),

@@ -15,7 +15,7 @@ func TestANodeStartsOnlyOnAWorkingDisk(t *testing.T) {
 			allObserve(90, 100).tolerating(StartNeedsDisk)
 	}
 	checkExamples(t, Available, []example{
-		{"it waits for its disk", refuses("n3", 55), Holds, "excused: start-needs-disk"},
+		{"it waits for its disk", refuses("n3", 55), Holds, "allowed: start-needs-disk"},
 		{"that was repaired long ago", refuses("n3", 12), Violated, "at n3"},
 		{"the disk is another node's", refuses("n1", 55), Violated, "at n3"},
 		{"it has started", refuses("n3", 55).observes("n3", 5, 6), Violated, "at n3"},

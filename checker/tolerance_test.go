@@ -52,7 +52,7 @@ func TestAnExcusedGhostCountsAgainstTheProtectThreshold(t *testing.T) {
 		observes("n2", 26, 30, with(subject), sick(bystander))
 	s.tolerating(StaleConnection)
 	checkExamples(t, AsWritten, []example{{"the threshold need not be reached", s, Holds, "shown as written"}})
-	checkExamples(t, NoGhost, []example{{"the ghost is counted", s, Undecided, "excused: stale-connection"}})
+	checkExamples(t, NoGhost, []example{{"the ghost is counted", s, Undecided, "allowed: stale-connection"}})
 }
 
 func TestAScriptOverHTTPHasNoStaleConnection(t *testing.T) {
@@ -62,7 +62,7 @@ func TestAScriptOverHTTPHasNoStaleConnection(t *testing.T) {
 		return s
 	}
 	checkExamples(t, Spread, []example{
-		{"gRPC", scripted("grpc"), Holds, "excused: stale-connection"},
+		{"gRPC", scripted("grpc"), Holds, "allowed: stale-connection"},
 		{"HTTP", scripted("http"), Violated, ""},
 	})
 }
@@ -118,7 +118,7 @@ func TestALaterHeartbeatDoesNotHideTheDeathOfAllNodes(t *testing.T) {
 		fault(run.KindCrash, 10, 12).on("n1", "n2", "n3").observes("n1", 40, 41).observes("n2", 61, 62).
 		allObserve(90, 100, subject)
 	s.in.Bounds.UnhealthyAfter, s.in.Bounds.RemovedAfter = 2*time.Minute, 3*time.Minute
-	checkExamples(t, NoLoss, []example{{"a long lease", s.tolerating(MemoryOnly), Holds, "excused: memory-only"}})
+	checkExamples(t, NoLoss, []example{{"a long lease", s.tolerating(MemoryOnly), Holds, "allowed: memory-only"}})
 }
 
 func TestAFormerMemberKeepsNoCopyWhenAllMembersDie(t *testing.T) {
@@ -129,7 +129,7 @@ func TestAFormerMemberKeepsNoCopyWhenAllMembersDie(t *testing.T) {
 			tolerating(UnreplicatedWrite, MemoryOnly)
 	}
 	checkExamples(t, Expiry, []example{
-		{"all members died", killed("n1", "n2"), Holds, "excused: memory-only"},
+		{"all members died", killed("n1", "n2"), Holds, "allowed: memory-only"},
 		{"one survived", killed("n2"), Violated, "n1 does not list"},
 	})
 }
@@ -141,10 +141,10 @@ func TestAFormerMemberExcusesOnlySubscribers(t *testing.T) {
 	}
 	amongConnections := pushedAfterRemoval(29)
 	amongConnections.in.Run.Protocol = string(model.GRPC)
-	checkExamples(t, Pushed, []example{{"it polls, unlike others", amongConnections, Holds, "excused: former-member"}})
+	checkExamples(t, Pushed, []example{{"it polls, unlike others", amongConnections, Holds, "allowed: former-member"}})
 	lacks := func() *sketch { return removed().pushed("s1", 25).pushed("s1", 30, subject) }
 	checkExamples(t, NoLoss, []example{
-		{"a subscriber", lacks(), Holds, "1 instance excused: former-member"},
+		{"a subscriber", lacks(), Holds, "1 instance allowed: former-member"},
 		{"without the tolerance", lacks().tolerating(), Violated, "s1 does not list"},
 		{"a member", removed().observes("n1", 25, 30), Violated, "n1 does not list"},
 	})
@@ -172,7 +172,7 @@ func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
 			pushed("s1", 2, with(subject)).pushed("s1", learns).tolerating(ForcedDelete)
 	}
 	checkExamples(t, NoGhost, []example{
-		{"the deletion overtook the deregistration", ends(19, 29), Holds, "excused: forced-delete"},
+		{"the deletion overtook the deregistration", ends(19, 29), Holds, "allowed: forced-delete"},
 		{"without the tolerance", ends(19, 29).tolerating(), Violated, "s1 lists"},
 		{"the deregistration was due before", ends(12, 29), Violated, "s1 lists"},
 		{"the subscriber misses its poll", ends(19, 45), Violated, "s1 lists"},
@@ -188,7 +188,7 @@ func TestASubscriberKeepsWhatItHeldWhenItsServiceWasDeleted(t *testing.T) {
 			allObserve(41, 70).pushed("s1", 2, with(subject)).pushed("s1", deleted+9).tolerating(ForcedDelete)
 	}
 	checkExamples(t, Expiry, []example{
-		{"the deletion came before the instance was overdue", silent(32), Holds, "excused: forced-delete"},
+		{"the deletion came before the instance was overdue", silent(32), Holds, "allowed: forced-delete"},
 		{"without the tolerance", silent(32).tolerating(), Violated, "s1"},
 		{"it came afterwards", silent(40), Violated, "s1"},
 	})
@@ -200,7 +200,7 @@ func TestALostInstanceTakesItsServiceAlong(t *testing.T) {
 			listsServices(8, "ephemeral-1").fault(run.KindCrash, 26, 27).on(nodes...).listsServices(48)
 	}
 	checkExamples(t, Services, []example{
-		{"all nodes died", lost("n1", "n2", "n3").tolerating(MemoryOnly), Holds, "1 service excused: memory-only"},
+		{"all nodes died", lost("n1", "n2", "n3").tolerating(MemoryOnly), Holds, "1 service allowed: memory-only"},
 		{"without the tolerance", lost("n1", "n2", "n3").tolerating(), Violated, "it has instances"},
 		{"one survived", lost("n1", "n2").tolerating(MemoryOnly), Violated, "it has instances"},
 	})
@@ -230,7 +230,7 @@ func TestAPausedLeaderExcusesAMissingInstance(t *testing.T) {
 		require.Equal(t, Violated, without.Outcome, property)
 		with := s.tolerating(NeedsMajority, PausedLeader).judged(t, property)
 		require.NotEqual(t, Violated, with.Outcome, with.Reason)
-		require.Contains(t, with.Reason, "1 instance excused: paused-leader")
+		require.Contains(t, with.Reason, "1 instance allowed: paused-leader")
 		require.Equal(t, 4, with.Excused[0].Lists)
 	}
 }
@@ -245,7 +245,7 @@ func renewedLate(healed, listed float64) *sketch {
 
 func TestARetransmittedHeartbeatRenewsOnlyWhatExists(t *testing.T) {
 	checkExamples(t, Expiry, []example{
-		{"it arrives by 76 s", renewedLate(44, 90), Holds, "excused: retransmitted-heartbeat"},
+		{"it arrives by 76 s", renewedLate(44, 90), Holds, "allowed: retransmitted-heartbeat"},
 		{"and no later", renewedLate(44, 102), Violated, "must be gone"},
 		{"it may arrive at 188 s, but the instance is gone by then", renewedLate(100, 190), Violated, "must be gone"},
 	})
@@ -406,7 +406,7 @@ func TestEachToleranceExcusesAndCounts(t *testing.T) {
 			want := Excuse{Tolerance: c.tolerance, Count: 1, Lists: c.lists, First: without.Evidence[0]}
 			want.Length = with.Excused[0].Length // see TestAnExcuseHasTheLengthOfItsOutage
 			require.Equal(t, want, with.Excused[0])
-			require.Contains(t, with.Reason, "; "+c.says+" excused: "+string(c.tolerance))
+			require.Contains(t, with.Reason, "; "+c.says+" allowed: "+string(c.tolerance))
 			require.Contains(t, with.Guarantee, c.tolerance)
 			requireIndependent(t, c.sketch.input(), c.property)
 		})
@@ -560,7 +560,7 @@ func TestARestartedNodeCannotRepairACopy(t *testing.T) {
 			fault(run.KindKill, 12, returns).on("n3").observes("n2", 60, 62, listed).tolerating(StaleConnection)
 	}
 	checkExamples(t, AsWritten, []example{
-		{"the earlier state", lists(old, 0), Undecided, "excused: stale-connection"},
+		{"the earlier state", lists(old, 0), Undecided, "allowed: stale-connection"},
 		{"a state that nobody wrote", lists(unwritten, 0), Violated, "wrote"},
 		{"all members are back", lists(old, 20), Violated, "wrote"},
 	})
@@ -574,7 +574,7 @@ func TestAClosedConnectionOverlapsWithTheNextOnlyUntilItsEndHasSpread(t *testing
 			observes("n2", 12, to, subject, again).tolerating(StaleConnection)
 	}
 	checkExamples(t, AsWritten, []example{
-		{"briefly", twiceUntil(14), Holds, "excused: stale-connection"},
+		{"briefly", twiceUntil(14), Holds, "allowed: stale-connection"},
 		{"for longer", twiceUntil(20), Violated, ""},
 		{"without the tolerance", twiceUntil(14).tolerating(), Violated, "twice"},
 	})

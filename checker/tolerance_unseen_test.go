@@ -14,7 +14,7 @@ func TestAWriteMayRestoreAListBetweenTwoPolls(t *testing.T) {
 		return s.allObserve(29, 60, subject).tolerating(UnseenChange)
 	}
 	checkExamples(t, Converged, []example{
-		{"no poll shows the difference for long", returns(21), Holds, "excused: unseen-change"},
+		{"no poll shows the difference for long", returns(21), Holds, "allowed: unseen-change"},
 		{"the polls show it", returns(27), Violated, "n1"},
 		{"without the tolerance", returns(21).tolerating(), Violated, "n1"},
 	})

@@ -39,7 +39,7 @@ func TestUnblocked(t *testing.T) {
 		"deadlock":     {calm().blocking(waiting, leaked), Violated, "a deadlock in x.org/shop blocks 2 goroutines", 0},
 		"leak":         {calm().blocking(leaked), Violated, "a leak in x.org/shop.watch.func1 blocks 7 goroutines", 0},
 		"tolerated leak": {calm().blocking(leaked).tolerating(GoroutineLeak), Holds,
-			"7 goroutines excused: goroutine-leak (n2: 7 goroutines are leaked (chan receive) in", 7},
+			"7 goroutines allowed: goroutine-leak (n2: 7 goroutines are leaked (chan receive) in", 7},
 		"deadlock beside a tolerated leak": {calm().blocking(proven, leaked).tolerating(GoroutineLeak), Violated,
 			"a deadlock in", 7},
 		"past fault":   {calm().blocking(waiting).fault(run.KindIsolate, 10, 20), Violated, "a deadlock", 0},

@@ -45,7 +45,7 @@ func TestOnlyACutOffNodeMayKeepASilentConnection(t *testing.T) {
 		{"it had expired before", silent().fault(run.KindIsolate, 40, 260), Violated, "last registration"},
 		{"only clients are cut off", silent().onLinks(run.KindCut, 10, 260, "clients", "n1"), Violated,
 			"last registration"},
-		{"a copy", lists("c2", "n3", 100), Holds, "excused: stale-connection"},
+		{"a copy", lists("c2", "n3", 100), Holds, "allowed: stale-connection"},
 		{"for too long", lists("c2", "n3", 250), Violated, "last registration"},
 		{"at its own node", lists("c2", "n1", 100), Violated, "last registration"},
 		{"without a connection", lists("c1", "n3", 100), Violated, "last registration"},
@@ -94,7 +94,7 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		}).observes("n1", from, from+1).allObserve(90, 100, subject)
 	}
 	checkExamples(t, NoLoss, []example{
-		{"after the heal", missing(subject, 52), Holds, "excused: lost-update"},
+		{"after the heal", missing(subject, 52), Holds, "allowed: lost-update"},
 		{"before the heal", missing(subject, 46), Violated, "does not list"},
 		{"after the recovery", missing(subject, 80), Violated, "does not list"},
 		{"the other node knew of it", missing(subject, 52).with(isolatesN3), Violated, "does not list"},
@@ -109,7 +109,7 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		}).observes("n1", 47, 50, subject).observes("n1", 77, 78).allObserve(115, 120)
 	}
 	checkExamples(t, Expiry, []example{
-		{"nothing brings it back", silent(51).observes("n1", 53, 54), Holds, "excused: lost-update"},
+		{"nothing brings it back", silent(51).observes("n1", 53, 54), Holds, "allowed: lost-update"},
 		{"it was not lost in the recovery", silent(51), Violated, "does not list"},
 		{"it came back", silent(51).observes("n1", 53, 54).observes("n1", 56, 57, subject), Violated, "does not list"},
 		{"a heartbeat found it", silent(56).observes("n1", 53, 54), Violated, "does not list"},
@@ -123,7 +123,7 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		}).observes("n1", 50, 52, subject).observes("n1", 52, 53).allObserve(90, 100, subject)
 	}
 	checkExamples(t, NoLoss, []example{
-		{"just after the registration", seen(subject), Holds, "excused: lost-update"},
+		{"just after the registration", seen(subject), Holds, "allowed: lost-update"},
 		{"all nodes had it before", seen(subject).registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, 45).
 			with(func(s *run.Injection) { s.At = at(45) }), Violated, "52.010 s n1 does not list"},
 		{"that soon, but at another address", seen(bystander), Violated, "does not list"},
@@ -137,18 +137,18 @@ func TestANewerCopyOfAClientMayLackAService(t *testing.T) {
 		}).observes("n1", from, from+1, listed...).allObserve(90, 100, subject)
 	}
 	checkExamples(t, NoLoss, []example{
-		{"the other node has expired it", earlier(15, 52), Holds, "excused: lost-update"},
+		{"the other node has expired it", earlier(15, 52), Holds, "allowed: lost-update"},
 		{"its lease still ran there", earlier(30, 52), Violated, "does not list"},
 		{"the recovery is no part of the cut", earlier(35, 62), Violated, "does not list"},
-		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "excused: lost-update"},
+		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "allowed: lost-update"},
 		{"the cut was too short for that", earlier(44, 58, sick(subject)), Violated, "unhealthy"},
 	})
 	checkExamples(t, AsWritten, []example{
-		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "excused: lost-update"},
+		{"it was unhealthy there", earlier(30, 52, sick(subject)), Holds, "allowed: lost-update"},
 		{"without the tolerance", earlier(30, 52, sick(subject)).tolerating(), Violated, "unhealthy"},
 	})
 	checkExamples(t, Kept, []example{
-		{"after the heal", missing(subject, 62), Holds, "excused: lost-update"},
+		{"after the heal", missing(subject, 62), Holds, "allowed: lost-update"},
 		{"after the recovery", missing(subject, 80), Violated, "does not list"},
 		{"another address", missing(bystander, 62), Violated, "does not list"},
 	})

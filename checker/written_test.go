@@ -159,7 +159,7 @@ func TestAsWritten(t *testing.T) {
 
 		{"a fault undoes a change", changedInAFault().tolerating(), Violated, "wrote"},
 		{"which some systems may do", changedInAFault().tolerating(LostUpdate), Holds,
-			"1 instance excused: lost-update"},
+			"1 instance allowed: lost-update"},
 		{"but not to a change from before the fault", provides(90, a).registers("c1", a2, 2, 2.1).
 			fault("isolate", 10, 30).observes("n1", 50, 90, a).tolerating(LostUpdate), Violated, "wrote"},
 	})

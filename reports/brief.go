@@ -29,7 +29,7 @@ func (r Result) brief() brief.Brief {
 	switch {
 	case len(b.Items) > 0:
 	case !r.Judged:
-		b.Outcome = "not judged"
+		b.Outcome = "not checked"
 	case r.Unchecked():
 		b.Outcome = nothingChecked
 	}

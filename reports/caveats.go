@@ -18,16 +18,16 @@ import (
 
 // This file has the notes without which a result would look better than it is. No screen drops or joins them.
 
-// caveats says what some runs have assumed, have not judged, have excused, and have not observed.
+// caveats says what some runs have assumed, have not checked, have allowed, and have not observed.
 func caveats(results ...Result) []brief.Note {
 	inPlan := func(e verdict.Exemption) int { return e.Count - e.OutsidePlan }
 	outsidePlan := func(e verdict.Exemption) int { return e.OutsidePlan }
 	notes := []brief.Note{
 		{Label: "assumed", Text: ofFirstAffected(results, "faults were assumed", Result.assumed)},
-		{Label: string(run.NotJudged), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
-		{Label: string(account.Excused), Text: excuses(results)},
-		{Label: string(account.Excused), Text: excusedRequests(results, "in the plan", inPlan)},
-		{Label: string(account.Excused), Text: excusedRequests(results, "before and after the plan", outsidePlan)},
+		{Label: string(run.NotChecked), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
+		{Label: verdict.Allowed, Text: excuses(results)},
+		{Label: verdict.Allowed, Text: excusedRequests(results, "in the plan", inPlan)},
+		{Label: verdict.Allowed, Text: excusedRequests(results, "before and after the plan", outsidePlan)},
 		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
 	}
 	for i := range notes {
@@ -115,7 +115,7 @@ func excuses(results []Result) string {
 			for _, e := range v.Excused {
 				u := uses[e.Tolerance]
 				u.longest = max(u.longest, e.Length)
-				u.properties = append(u.properties, string(v.Property))
+				u.properties = append(u.properties, v.Property.Described())
 				uses[e.Tolerance] = u
 				cases[e.Tolerance] = max(cases[e.Tolerance], e.Count) // several properties may see one case
 			}

@@ -88,7 +88,7 @@ func TestOnlyWhatWasKeptIsContrasted(t *testing.T) {
 	alone := contrastOf("", changed)
 	require.Empty(t, alone.Before)
 	require.Empty(t, alone.Table.Rows)
-	require.Contains(t, alone.After, "Violates converged.")
+	require.Contains(t, alone.After, "Violates converged ")
 }
 
 func TestTheHarmIsThatOfTheRegressedProperty(t *testing.T) {

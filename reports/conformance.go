@@ -141,7 +141,7 @@ func promised(r Result, property verdict.Property) (verdict.Verdict, bool) {
 func unpromised(r Result, property verdict.Property) bool {
 	return property != verdict.Released && property != verdict.Unblocked && property != verdict.LocalReads &&
 		slices.ContainsFunc(r.Omitted, func(o run.Omission) bool {
-			return o.Kind == run.NotJudged && o.What == string(property)
+			return o.Kind == run.NotChecked && o.What == string(property)
 		})
 }
 
@@ -202,9 +202,9 @@ func (c *conformance) add(r Result, column int, link string) {
 		case !judged:
 			continue
 		case v.Outcome == verdict.Violated && v.Known:
-			violated = append(violated, string(v.Property)+" (known)")
+			violated = append(violated, v.Property.Described()+" (known)")
 		case v.Outcome == verdict.Violated:
-			violated = append(violated, string(v.Property))
+			violated = append(violated, v.Property.Described())
 		case idle:
 			v.Outcome = verdict.Undecided
 		}
@@ -241,6 +241,6 @@ func (c *conformance) conclude(runs int) {
 	case rows[verdict.Undecided] > 0 || rows[verdict.Holds] == 0:
 		c.Headline, c.Mood = fmt.Sprintf("%d of %s undecided in %s", rows[verdict.Undecided], judged, of), "unsure"
 	default:
-		c.Headline, c.Mood = fmt.Sprintf("%s judged in %s, none violated", judged, of), "good"
+		c.Headline, c.Mood = fmt.Sprintf("%s checked in %s, none violated", judged, of), "good"
 	}
 }

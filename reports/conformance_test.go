@@ -31,7 +31,7 @@ func TestConformance(t *testing.T) {
 		require.NoError(t, os.Mkdir(string(folder), 0o777))
 		require.NoError(t, folder.WriteJSON(run.PlanFile, plan))
 		system.Results = append(system.Results, Result{
-			Folder: folder, Omitted: []run.Omission{{Kind: run.NotJudged, What: string(verdict.Durable)}},
+			Folder: folder, Omitted: []run.Omission{{Kind: run.NotChecked, What: string(verdict.Durable)}},
 			Verdicts: []verdict.Verdict{
 				{Property: verdict.NoLoss, Outcome: r.noLoss, Expected: verdict.Holds},
 				{Property: verdict.Linearizable, Outcome: verdict.Violated}, // informational

@@ -2,11 +2,13 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"muster/checker"
+	"muster/checker/facts"
 	"muster/checker/verdict"
+	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/brief"
 )
 
@@ -33,34 +35,28 @@ func coverageNote(results []Result) string {
 // partlyChecked names the properties that hold although a part of them could not be checked. For a single run it gives
 // the reasons.
 func partlyChecked(results []Result) (notes []brief.Note) {
-	var reasons, all []string
-	properties, runs := map[string][]string{}, 0
+	var partial []verdict.Verdict
+	runs := 0
 	for _, r := range results {
-		partly := false
+		before := len(partial)
 		for _, v := range r.Verdicts {
-			if v.Unchecked == "" || v.Outcome != verdict.Holds {
-				continue
+			if v.Unchecked != "" && v.Outcome == verdict.Holds {
+				partial = append(partial, v)
 			}
-			partly = true
-			if properties[v.Unchecked] == nil {
-				reasons = append(reasons, v.Unchecked)
-			}
-			if name := string(v.Property); !slices.Contains(all, name) {
-				all = append(all, name)
-			}
-			properties[v.Unchecked] = append(properties[v.Unchecked], string(v.Property))
 		}
-		if partly {
-			runs++
-		}
+		runs += min(1, len(partial)-before)
+	}
+	names := func(verdicts []verdict.Verdict) string {
+		properties := group{results: []Result{{Verdicts: verdicts}}}.properties()
+		return "part of " + words.ListOf(verdict.Described(properties...))
 	}
 	if runs > 0 && len(results) > 1 {
-		return []brief.Note{{Text: fmt.Sprintf("checked only in part in %d of %d runs, whose reports say why: %s",
-			runs, len(results), strings.Join(all, ", "))}}
+		label := fmt.Sprintf("%s in %d of %d runs", run.NotChecked, runs, len(results))
+		return []brief.Note{{Label: label, Text: names(partial), Why: "the reports say why"}}
 	}
+	with, reasons := facts.Grouped(partial, func(v verdict.Verdict) string { return v.Unchecked }, strings.Compare)
 	for _, reason := range reasons {
-		names := strings.Join(properties[reason], ", ")
-		notes = append(notes, brief.Note{Label: "checked only in part", Text: names, Why: reason})
+		notes = append(notes, brief.Note{Label: string(run.NotChecked), Text: names(with[reason]), Why: reason})
 	}
 	return notes
 }

@@ -29,9 +29,9 @@ func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
 		{Property: verdict.Expiry, Outcome: verdict.Holds, Unchecked: "no removal was due"},
 	}}
 	require.Empty(t, commonNotes([]Result{whole, whole}))
-	require.Equal(t, "checked only in part: durable, no-loss (it is too short)\n"+
-		"checked only in part: expiry (no removal was due)\n", commonNotes([]Result{brief}))
-	require.Equal(t, "checked only in part in 1 of 2 runs, whose reports say why: durable, no-loss, expiry\n",
+	require.Regexp(t, `^not checked: part of durable “[^”]+” and no-loss “[^”]+” \(it\sis\stoo\sshort\)\n`+
+		`not checked: part of expiry “[^”]+” \(no removal was due\)\n$`, commonNotes([]Result{brief}))
+	require.Regexp(t, `^not checked in 1 of 2 runs: part of durable “[^”]+”,\sno-loss\s“[^”]+”\sand\sexpiry`,
 		commonNotes([]Result{whole, brief}))
 }
 
@@ -40,6 +40,6 @@ func TestFailuresThatWereNotJudgedAreNamed(t *testing.T) {
 	whole := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds}}}
 	cut := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds, Unjudged: failed}}}
 	require.Empty(t, commonNotes([]Result{whole, whole}))
-	require.Contains(t, commonNotes([]Result{cut}), "not judged: "+failed)
-	require.Contains(t, commonNotes([]Result{whole, cut}), "not judged: calls failed in 1 of 2 runs; in ")
+	require.Contains(t, commonNotes([]Result{cut}), "not checked: "+failed)
+	require.Contains(t, commonNotes([]Result{whole, cut}), "not checked: calls failed in 1 of 2 runs; in ")
 }

@@ -28,9 +28,9 @@ func violatedBy(kinds ...verdict.IncidentKind) verdict.Verdict {
 func TestEachKindOfIncidentIsShown(t *testing.T) {
 	v := violatedBy(verdict.Late, verdict.Wrong, verdict.Wrong, verdict.Wrong, verdict.Stuck)
 	require.Equal(t, []string{
-		"wrong: At 60.0 s: n1 erred. Violates durable.",
-		"stuck: At 240.0 s: n1 erred. Violates durable.",
-		"late: At 0.0 s: n1 erred. Violates durable.",
+		"wrong: At 60.0 s: n1 erred. Violates " + verdict.Durable.Described() + ".",
+		"stuck: At 240.0 s: n1 erred. Violates " + verdict.Durable.Described() + ".",
+		"late: At 0.0 s: n1 erred. Violates " + verdict.Durable.Described() + ".",
 	}, Result{}.briefOf(v).Texts())
 	require.Equal(t, 2, Result{}.briefOf(v).More)
 }
@@ -57,7 +57,7 @@ func TestAJUnitCaseIsTrueOfItsWholeRun(t *testing.T) {
 	require.Contains(t, explain(alone, asserted), onlyInside)
 	failed := Result{Judged: true, Verdicts: []verdict.Verdict{asserted, violatedBy(verdict.Wrong), undecided}}
 	require.NotContains(t, explain(failed, asserted), onlyInside)
-	require.Regexp(t, "(?s)^[^\n]*: FAILED\n.*undecided  kept.*other checks that failed: asserted, durable",
+	require.Regexp(t, "(?s)^[^\n]*: FAILED\n.*undecided  kept.*other checks that failed: asserted.*, durable",
 		explain(failed, undecided))
 	require.Regexp(t, "^[^\n]*: UNDECIDED\n", explain(Result{Verdicts: []verdict.Verdict{undecided}}, undecided))
 }

@@ -200,7 +200,7 @@ func relative(from, to string) (string, error) {
 func indexCellOf(r Result, property verdict.Property, link string) indexCell {
 	v, ok := r.verdict(property)
 	if !ok {
-		return indexCell{Mood: "quiet", Symbol: "–", Link: link, Title: "not judged"}
+		return indexCell{Mood: "quiet", Symbol: "–", Link: link, Title: "not checked"}
 	}
 	title := fmt.Sprintf("seed %s: %s %s", r.Seed(), v.Property, v.Outcome)
 	if v.Expected != "" {

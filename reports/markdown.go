@@ -80,7 +80,7 @@ func (r Result) markdownRow(title, page, linked string) string {
 // unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.
 func (r Result) unexpectedTexts() []string {
 	if !r.Judged && r.Run.Interrupted == "" {
-		return []string{"not judged"}
+		return []string{"not checked"}
 	}
 	texts := r.brief().Texts()
 	for _, note := range brief.Of(r.Run, r.Verdicts).Notes {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -34,11 +35,11 @@ func TestMarkdown(t *testing.T) {
 		lines = lines[slices.Index(lines, "|---|---|---|---|"):]
 		rows := lines[1:4] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
-		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: converged, no-loss |",
-			"once, not for each property")
+		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: "+
+			verdict.Converged.Described()+", "+verdict.NoLoss.Described()+" |", "once, not for each property")
 		require.Contains(t, rows[1], "| ❌ | "+c.name)
 		require.Contains(t, rows[1],
-			"n3 lists 8 of 10. Violates converged.<br>undecided: no-loss |")
+			"n3 lists 8 of 10. Violates converged “connected nodes come to agree”.<br>undecided: no-loss ")
 		require.Contains(t, text.String(), "| **Raft (CP)** | ")
 		require.Contains(t, rows[1], "| `make simulate SCENARIO=leader-isolated SEED=12` |")
 		require.Contains(t, rows[2], "| ✅ | ")

@@ -66,7 +66,7 @@ func (t *tally) cell(property verdict.Property) indexCell {
 	cell := func(mood, symbol, what string, n int) indexCell {
 		return indexCell{
 			Mood: mood, Symbol: symbol, Link: t.link,
-			Title: fmt.Sprintf("%s %s in %d of %s", property, what, n, words.Counted(t.runs, "run")),
+			Title: fmt.Sprintf("%s %s in %d of %s", property.Described(), what, n, words.Counted(t.runs, "run")),
 		}
 	}
 	switch {

@@ -116,7 +116,7 @@ func requestedOmissions(results ...Result) (o omissions) {
 // unpromised counts the default checks that the run's system does not allow.
 func (r Result) unpromised() (n int) {
 	for _, o := range r.Omitted {
-		if o.OfDefault && o.Kind == run.NotJudged {
+		if o.OfDefault && o.Kind == run.NotChecked {
 			n++
 		}
 	}
@@ -170,7 +170,7 @@ func (o omissions) has(kind run.OmissionKind) bool {
 
 // omissionOrder has the most important kind of omission first.
 var omissionOrder = []run.OmissionKind{
-	run.Interrupted, run.NotRun, run.NotJudged, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
+	run.Interrupted, run.NotRun, run.NotChecked, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
 	run.Replaced, run.Changed, run.NotApplied,
 }
 
@@ -184,11 +184,17 @@ func (o omissions) each(do func(key omissionKey, names, runs string)) {
 		if group.runs > 0 && group.runs < o.runs {
 			runs = fmt.Sprintf(" in %d of %d runs", group.runs, o.runs)
 		}
-		do(key, strings.Join(group.names, ", "), runs)
+		names := strings.Split(strings.Join(group.names, ", "), ", ") // one omission may name several properties
+		for i, name := range names {
+			if key.kind == run.NotChecked {
+				names[i] = verdict.Property(name).Described()
+			}
+		}
+		do(key, strings.Join(names, ", "), runs)
 	}
 }
 
-// lines returns lines such as "not judged in 2 of 5 runs: kept, spread (the reason)".
+// lines returns lines such as "not injected in 2 of 5 runs: crash, wipe (the reason)".
 func (o omissions) lines() (lines []string) {
 	o.each(func(key omissionKey, names, runs string) {
 		lines = append(lines, fmt.Sprintf("%s%s: %s (%s)", key.kind, runs, names, key.why))
@@ -218,7 +224,7 @@ func (o omissions) addTo(all *junitSuites) {
 	}
 }
 
-// OmissionLines returns a line for each kind of omission and reason, such as "not judged: kept, spread (the reason)".
+// OmissionLines returns a line for each kind of omission and reason, such as "not run: calm, split (the reason)".
 func OmissionLines(omitted []run.Omission) []string {
 	var o omissions
 	o.add(omitted)

@@ -45,7 +45,7 @@ func headline(r Result) (text, mood string) {
 	case failed != "":
 		return "Failed: " + failed, "bad"
 	case !r.Judged:
-		return "Not judged", "unsure"
+		return "Not checked", "unsure"
 	case len(unexpected) > 0:
 		return "Undecided: " + named(unexpected, verdict.Undecided, "has no verdict", "have no verdict"), "unsure"
 	case r.hasKnown() && !r.cutShort():

@@ -37,7 +37,7 @@ func TestHeadline(t *testing.T) {
 		"unsure Undecided: a has no verdict":          judged(undecided, holds),
 
 		"unsure Interrupted: 1 property holds until then": interrupted,
-		"unsure Not judged": {},
+		"unsure Not checked":                              {},
 	} {
 		text, mood := headline(r)
 		require.Equal(t, want, mood+" "+text)

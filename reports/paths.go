@@ -64,7 +64,7 @@ func (r Result) firstScreen(colour bool) string {
 		}
 		if v.Objective == nil {
 			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: string(v.Property), Why: strings.TrimSuffix(meanings[v.Property], "."),
+				Label: outcomeText(v), Text: v.Property.Described(),
 			})
 		} else {
 			notable = append(notable, brief.Note{
@@ -82,7 +82,7 @@ func (r Result) firstScreen(colour bool) string {
 	rows := r.lastRows(b)
 	if note, command := r.onePhase(); note != "" {
 		b.Notes = append(b.Notes, brief.Note{Text: note, IsResult: true})
-		rows = append([]brief.Row{{Label: "phases", Text: command}}, rows...)
+		rows = append([]brief.Row{{Label: fmt.Sprint("all ", run.Phases), Text: command}}, rows...)
 	}
 	lines := b.ScreenWithTable(r.title(), r.table(), rows...)
 	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {

@@ -32,7 +32,7 @@ func (r Result) onePhase() (note, command string) {
 	if phase == nil {
 		return "", ""
 	}
-	note = fmt.Sprintf("one seed tries 1 of %d phases of heartbeats and periodic tasks", run.Phases)
+	note = fmt.Sprintf("one seed tries 1 of %d timings of the faults against heartbeats and periodic tasks", run.Phases)
 	if phase.Shift > 0 {
 		note += fmt.Sprintf(", here %s later than written", words.Bound(phase.Shift))
 	}
@@ -48,7 +48,7 @@ func (s study) phaseNote() string {
 	if untried == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the runs cover %d of %d phases of heartbeats and periodic tasks; for the worst case, use %s",
+	return fmt.Sprintf("the runs cover %d of %d timings of the faults against periodic tasks; for the worst, use %s",
 		run.Phases-untried, run.Phases, allPhasesFlag)
 }
 

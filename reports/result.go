@@ -118,16 +118,16 @@ func completed(r run.Run, verdicts []verdict.Verdict) []verdict.Verdict {
 		if _, judged := byProperty[property]; judged {
 			continue
 		}
-		reason := "this run has not been judged yet"
+		reason := "this run has not been checked yet"
 		if len(verdicts) > 0 {
-			reason = "no checker judged this property"
+			reason = "no checker has checked this property"
 		}
 		if r.Interrupted != "" {
 			reason = "the run was interrupted: " + r.Interrupted
 		}
 		byProperty[property] = verdict.Verdict{
 			Property: property, Outcome: verdict.Undecided, Expected: verdict.Outcome(expected), Reason: reason,
-			Guarantee: "Not judged.",
+			Guarantee: "Not checked.",
 		}
 	}
 	var ordered []verdict.Verdict

@@ -109,7 +109,7 @@ func TestRunPageShowsEverything(t *testing.T) {
 
 	for _, v := range f.verdicts {
 		shown := textOf(byID(t, root, "verdict-"+string(v.Property)))
-		require.Contains(t, shown, string(v.Property)+" "+string(v.Outcome))
+		require.Contains(t, shown, v.Property.Described()+" "+string(v.Outcome))
 		require.Contains(t, shown, v.Guarantee)
 		require.Contains(t, shown, v.Reason)
 		if v.Expected != "" && v.Expected != v.Outcome {
@@ -243,7 +243,7 @@ func TestMissingFilesAreSaidToBeMissing(t *testing.T) {
 		require.Contains(t, absentFiles, name)
 	}
 	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")),
-		"undecided expected: holds Not judged. this run has not been judged yet")
+		"undecided expected: holds Not checked. this run has not been checked yet")
 	require.Contains(t, textOf(byID(t, root, "faults")), "No fault was injected")
 }
 

@@ -129,7 +129,7 @@ func (s study) answer() (sentence, mood string) {
 		clauses = append(clauses, s.naming(meeting[caveat])+", but "+caveat)
 	}
 	if len(clauses) == 0 && len(unproven) > 0 {
-		return fmt.Sprintf("no recommendation yet: %s may miss an objective in another phase; add %s to try them all",
+		return fmt.Sprintf("no recommendation yet: %s may miss an objective with another timing; add %s to try them all",
 			s.naming(unproven), allPhasesFlag), mood
 	}
 	if len(clauses) == 0 {

@@ -86,7 +86,7 @@ lease  dead_listed                   properties
 
 lost [lease=5s] seed 3: FAILED
 
-  violated  n2 lacked e1. Violates no-loss.
+  violated  n2 lacked e1. Violates no-loss “live instances stay listed”.
 
   1 other check holds.
   report  out/lease=5s-seed3/report.html
@@ -215,7 +215,7 @@ func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 	missed := inPhases(runsWith("lease=2m", 121))
 	_, answer := whatIf(t, inPhases(runsWith("lease=30s", all[1:]...)), missed)
 	assert.Equal(t,
-		"no recommendation yet: lease=30s may miss an objective in another phase; add --seeds 8 to try them all",
+		"no recommendation yet: lease=30s may miss an objective with another timing; add --seeds 8 to try them all",
 		answer)
 
 	proven := inPhases(runsWith("lease=30s", all...))
@@ -231,14 +231,14 @@ func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 
 func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
 	for seeds, want := range map[int]string{
-		1:          `1 of 8 phases.*1 s later than written\n +phases +muster simulate lost.yaml --as-nacos --seeds 8\n`,
-		3:          `the runs cover 3 of 8 phases.*--seeds 8\n`,
+		1:          `1 of 8 timings.*1 s later than written\n +all 8 +muster simulate lost.yaml --as-nacos --seeds 8\n`,
+		3:          `the runs cover 3 of 8 timings.*--seeds 8\n`,
 		run.Phases: "",
 	} {
 		var out strings.Builder
 		require.NoError(t, Table(&out, inPhases(runsWith("", slices.Repeat([]float64{31}, seeds)...)), false))
 		assert.Regexp(t, want, out.String())
-		assert.Equal(t, want != "", strings.Contains(out.String(), "phases"), out.String())
+		assert.Equal(t, want != "", strings.Contains(out.String(), "timings"), out.String())
 	}
 }
 

@@ -61,7 +61,7 @@ func TestTheWidestTablesFitATerminal(t *testing.T) {
 func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
 	r.Omitted = []run.Omission{
-		{Kind: run.NotJudged, What: "no-ghost", Why: "no promise", OfDefault: true},
+		{Kind: run.NotChecked, What: "no-ghost", Why: "no promise", OfDefault: true},
 		{Kind: run.NotApplied, What: "cluster.disk", Why: "no disks"},
 	}
 	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
@@ -73,7 +73,7 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 
 	var verbose strings.Builder
 	require.NoError(t, Details(&verbose, []Result{r}))
-	require.Regexp(t, "(?s)durable: ✓ holds.*not judged: no-ghost", verbose.String())
+	require.Regexp(t, "(?s)durable “.*”: ✓ holds.*not checked: no-ghost", verbose.String())
 
 	for i := range 40 {
 		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: "a.field", Why: fmt.Sprint(i)})
@@ -98,7 +98,7 @@ func TestTheIndexListsAnIncidentOnce(t *testing.T) {
 	require.Len(t, failures.List(), 2)
 	shown := showFailures(failures.List(), func(Result) string { return "" })
 	require.Len(t, shown, 1)
-	require.Contains(t, shown[0].Says, "Violates durable and as-written.")
+	require.Regexp(t, "Violates durable “.*” and as-written “", shown[0].Says)
 }
 
 func TestAnObjectiveIsListedWithItsLimitAndFigure(t *testing.T) {
@@ -131,8 +131,7 @@ leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expect
                                ? expiry: undecided, not required
                                ✓ 2 hold
                    12    60 s  ✗ local-reads`)
-	require.Contains(t, text.String(), "\nconverged: "+meanings[verdict.Converged]+"\n")
-	require.Contains(t, text.String(), "\nproperties that hold wherever they were judged: linearizable, durable\n")
+	require.Contains(t, text.String(), "\n"+verdict.Converged.Described()+"\n")
 	require.Contains(t, text.String(),
 		"leader-isolated seed 7: FAILED\n\n  violated  n3 lacked 2 instances until the end. At 55.0 s: n3 lists 8 of "+
 			"10. ")
@@ -168,7 +167,7 @@ func TestTableOfARunThatNobodyJudged(t *testing.T) {
 	require.False(t, results[0].AsExpected())
 	var text strings.Builder
 	require.NoError(t, Table(&text, results, false))
-	require.Contains(t, text.String(), "this run has not been judged yet.\n")
+	require.Contains(t, text.String(), "this run has not been checked yet.\n")
 	require.Contains(t, text.String(), "leader-isolated seed 5: UNDECIDED")
 }
 
@@ -275,7 +274,7 @@ func TestIndexOfNothing(t *testing.T) {
 
 func TestEveryPropertyHasAMeaning(t *testing.T) {
 	for _, property := range checker.Properties {
-		require.NotEmpty(t, meanings[property], property)
+		require.NotEmpty(t, property.Phrase(), property)
 	}
 }
 
@@ -425,12 +424,12 @@ func TestTableOfARunThatEndedEarly(t *testing.T) {
 	}{
 		"all undecided": {
 			[]verdict.Verdict{v(verdict.Durable, verdict.Undecided), v(verdict.NoLoss, verdict.Undecided)},
-			[]string{early, "calm seed 1: UNDECIDED", "undecided: durable, no-loss (the run ended early)"},
+			[]string{early, "calm seed 1: UNDECIDED", "undecided: durable “", "listed” (the run ended early)"},
 			"of durable",
 		},
 		"one violated": {
 			[]verdict.Verdict{v(verdict.Durable, verdict.Violated), v(verdict.NoLoss, verdict.Undecided)},
-			[]string{early, "calm seed 1: FAILED", "of durable. Violates durable.", "undecided: no-loss"}, "UNDECIDED",
+			[]string{early, "calm seed 1: FAILED", "of durable. Violates durable “", "undecided: no-loss"}, "UNDECIDED",
 		},
 		"none undecided": {[]verdict.Verdict{v(verdict.Durable, verdict.Holds)}, []string{early}, "undecided: "},
 	} {
@@ -454,7 +453,7 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 	}
 	screen := r.firstScreen(false)
 	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
-	require.Regexp(t, `clocks: .* not judged: .* excused: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
+	require.Regexp(t, `clocks: .* not checked: .* allowed: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
 		strings.Join(strings.Fields(screen), " "))
 }
 
@@ -470,7 +469,7 @@ func TestExcusedRequestsAreNamed(t *testing.T) {
 	require.NoError(t, WriteMarkdown(&summary, []Result{r}, "", ""))
 	for _, text := range []string{r.firstScreen(false), table.String(), summary.String()} {
 		text = strings.Join(strings.Fields(text), " ")
-		require.Contains(t, text, "excused: 30 failed requests in the plan, by provider-killed (30)")
+		require.Contains(t, text, "allowed: 30 failed requests in the plan, by provider-killed (30)")
 		require.Contains(t, text, "4 failed requests before and after the plan, by consumer-starts (1), provider")
 	}
 }

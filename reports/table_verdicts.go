@@ -102,6 +102,9 @@ func verdictsCell(r Result, colour bool) string {
 		}
 		mark, word, _ := strings.Cut(outcomeText(v), " ")
 		line := fmt.Sprintf("%s %s: %s", mark, escaped(v.Property), word)
+		if len(v.Incidents) > 0 { // the worst is first, so a mere delay does not read as a loss
+			line += fmt.Sprintf(" (%s)", v.Incidents[0].Kind)
+		}
 		if figure := measuredText(v); figure != "" {
 			line += ", " + figure
 		}
@@ -126,26 +129,20 @@ func verdictsCell(r Result, colour bool) string {
 	return strings.Join(append(lines, count), "\n")
 }
 
-// legendOf says what the properties guarantee that the rows name, and lists those that they only count.
+// legendOf says what the properties guarantee that the rows name.
 func legendOf(results []Result) (legend string) {
-	var counted []string
 	for _, property := range (group{results: results}).properties() {
 		named := slices.ContainsFunc(results, func(r Result) bool {
 			v, judged := r.verdict(property)
 			return judged && !isRoutine(v)
 		})
-		if !named {
-			counted = append(counted, escaped(property))
-		} else if meaning := meanings[property]; meaning != "" {
-			legend += fmt.Sprintf("%s: %s\n", property, meaning)
+		if named && property.Phrase() != "" {
+			legend += property.Described() + "\n"
 		}
-	}
-	if len(counted) > 0 {
-		legend += words.Paragraph("properties that hold wherever they were judged: " + strings.Join(counted, ", "))
 	}
 	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
 		legend += missingHeading +
-			": at the node or subscriber that omitted them for longest, even if a fault excuses that\n"
+			": at the node or subscriber that omitted them for longest, even if that was allowed\n"
 	}
 	return legend
 }

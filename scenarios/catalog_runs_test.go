@@ -93,7 +93,7 @@ func TestCatalog(t *testing.T) {
 				require.Empty(t, plan.Exits)
 			}
 			if job.Scenario.Name == "alone-then-refused" {
-				require.Contains(t, verdicts[i][verdict.Running].Reason, "1 exit excused: exit-after-data-loss")
+				require.Contains(t, verdicts[i][verdict.Running].Reason, "1 exit allowed: exit-after-data-loss")
 			}
 		})
 	}

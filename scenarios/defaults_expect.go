@@ -110,7 +110,7 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 	long = long.WithDefaultsFor(nil)
 	calm = calm.WithDefaultsFor(nil)
 	for _, property := range checker.Properties {
-		omission := run.Omission{Kind: run.NotJudged, What: string(property)}
+		omission := run.Omission{Kind: run.NotChecked, What: string(property)}
 		switch {
 		case s.expects(property) || property == verdict.Exercised:
 			continue
@@ -119,7 +119,7 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 		case long.expects(property):
 			omission.Why = "the file's own lasts or load.stop leaves too little time"
 		case property == verdict.Probed && calm.expects(property) && long.outlook().majority:
-			omission.Why = "no roll call is long enough for the death of a server to be noticed"
+			omission.Why = "the run leaves no time to notice the death of a server"
 		case calm.expects(property):
 			omission.Why = "a fault that the plan never undoes keeps the cluster or its clients from settling"
 		default:

@@ -126,7 +126,7 @@ func (s Scenario) briefFault() (why string) {
 		}
 		needed := s.rollCallAfter(step.end(), s.recovery()) + s.rollCallLength(false) - step.At
 		if until, _ := s.undoneAt(i); until-step.At < needed {
-			return fmt.Sprintf("a roll call needs a fault of %.0f s", math.Ceil(needed.Seconds()))
+			return fmt.Sprintf("that needs a fault of %.0f s", math.Ceil(needed.Seconds()))
 		}
 	}
 	return ""

@@ -52,7 +52,7 @@ func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
 
 	output = run(test, "SCENARIOS=calm suite/undecided.yaml")
 	require.Equal(t, []string{"PASS calm", "FAIL undecided"}, subtests(output), output)
-	require.Contains(t, output, "undecided  expiry: ")
+	require.Contains(t, output, "undecided  expiry “")
 
 	output = run(test, "PROGRAM=./node", "SCENARIOS=members-change")
 	require.Contains(t, output, "nothing was tested")

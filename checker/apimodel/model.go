@@ -189,7 +189,7 @@ func (m *Model) Plan(e Exchange, mayFail bool) bool {
 func (m *Model) predict(r request) (answer, changes) {
 	switch {
 	case m.services == nil:
-		return answer{unknown: "an earlier write was not judged, and may have changed any service"}, nil
+		return answer{unknown: "an earlier write was not checked, and may have changed any service"}, nil
 	case r.Request == HangUp:
 		return m.hangUp(r)
 	case r.route == nil:
@@ -224,7 +224,7 @@ func (m *Model) during(name model.Service, r request) (*service, string) {
 	case !written:
 		return newService(m.bounds, r.Period), ""
 	case s == nil:
-		return nil, "its service is used by more than send actions, or has had a write that was not judged"
+		return nil, "its service is used by more than send actions, or has had a write that was not checked"
 	case r.Period == 0:
 		return nil, disturbed
 	case r.From < s.settles:

@@ -46,7 +46,7 @@ func TestForRun(t *testing.T) {
 			require.Equal(t, c.want, several)
 		})
 	}
-	require.Equal(t, Failed, ForRun(run.Run{}, false, nil), "a run that was not judged")
+	require.Equal(t, Failed, ForRun(run.Run{}, false, nil), "a run that was not checked")
 	for expected, want := range map[verdict.Outcome]int{violated: OK, holds: Unexpected} {
 		exited := verdict.Verdict{Property: verdict.Running, Outcome: violated, Expected: expected}
 		require.Equal(t, want, ForRun(early, true, append(expecting(holds, undecided), exited)))

@@ -80,7 +80,7 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 func outageEvidence(o account.Outage) verdict.Evidence {
 	noun := strings.TrimSuffix(o.Title(), "s") // as in the table
 	if o.IsPartial {
-		noun += " outside the roll calls"
+		noun += " of the load"
 	}
 	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
 	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {

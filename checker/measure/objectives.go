@@ -79,7 +79,7 @@ func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
 	}
 	v := verdict.Verdict{
 		Property: k.Name, Objective: &verdict.Objective{Limit: limit, Unit: k.Unit},
-		Guarantee: fmt.Sprintf("%s is at most %s. Nothing excuses a higher value.",
+		Guarantee: fmt.Sprintf("%s is at most %s. No fault allows a higher value.",
 			words.Capitalized(k.meaning), bound),
 	}
 	impact, why := k.of(whole)

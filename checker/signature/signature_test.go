@@ -77,11 +77,11 @@ func TestFailures(t *testing.T) {
 		verdicts []verdict.Verdict // nil if it was not judged
 		want     []verdict.Property
 	}{
-		"passed":     {run.Run{}, []verdict.Verdict{durable(verdict.Holds)}, nil},
-		"violated":   {run.Run{}, []verdict.Verdict{durable(verdict.Violated)}, []verdict.Property{verdict.Durable}},
-		"undecided":  {run.Run{}, []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{verdict.Durable}},
-		"not judged": {run.Run{}, nil, []verdict.Property{earlyEnd}},
-		"aborted":    {ended(run.Aborted), []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{earlyEnd}},
+		"passed":      {run.Run{}, []verdict.Verdict{durable(verdict.Holds)}, nil},
+		"violated":    {run.Run{}, []verdict.Verdict{durable(verdict.Violated)}, []verdict.Property{verdict.Durable}},
+		"undecided":   {run.Run{}, []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{verdict.Durable}},
+		"not checked": {run.Run{}, nil, []verdict.Property{earlyEnd}},
+		"aborted":     {ended(run.Aborted), []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{earlyEnd}},
 		"the clients exited after a violation": {
 			ended(run.Exited), []verdict.Verdict{durable(verdict.Violated)}, []verdict.Property{earlyEnd,
 				verdict.Durable},

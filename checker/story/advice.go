@@ -148,7 +148,7 @@ var preconditions = map[verdict.Property][]precondition{
 	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
 	verdict.Steady:     {faultsEnd, outlastsRecovery, hasObservers, observedOften},
 	verdict.WellFormed: {hasObservers, observedOften, otherwiseRemove("use a node with Nacos's API")},
-	verdict.Answers:    {otherwiseRemove("let a script send judged requests (see docs/reference/properties.md)")},
+	verdict.Answers:    {otherwiseRemove("let a script send requests that docs/reference/properties.md covers")},
 	verdict.OneLeader:  {outlastsElection, otherwiseRemove("use a node that logs its elections")},
 	verdict.Released:   {otherwiseRemove("use muster simulate")},
 	verdict.Unblocked:  {otherwiseRemove("use muster simulate")},
@@ -276,8 +276,8 @@ func hasLastRollCall(a Adviser) Advice {
 		if longer := a.lasts(last.From + last.Wait + a.quiet()); longer.exists() {
 			return longer
 		}
-		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last roll call did not make " +
-			"that call there"}
+		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last of load.roll_calls " +
+			"did not make that call there"}
 	case hasNoEnd:
 		return Advice{instruction: "move the last of load.roll_calls to " + wholeSeconds(from)}
 	}

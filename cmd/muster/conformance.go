@@ -19,7 +19,7 @@ whether requests succeed, the codes and fields that SDKs read, and which pushes 
 compatible. nodes/golden/doc.go has the rules.
 
 By default, the cluster is three of muster's nodes on simulated machines, where waiting takes no real time.
---node simulates your own implementation instead. Like a target, it is scored, and no difference is excused.
+--node simulates your own implementation instead. Like a target, it is scored, and no difference is allowed.
 
 --target tests a running cluster instead. Give the addresses by which its nodes know each other. Each node must serve
 gRPC on its port plus 1000. The cases leave services in its public namespace. Some change its switches or accounts,

@@ -187,8 +187,8 @@ func TestNodeStatesPromises(t *testing.T) {
 	result, err := reports.ReadResult(soleRun(t, out))
 	require.NoError(t, err)
 	require.Subset(t, result.Omitted, []run.Omission{
-		{Kind: run.NotJudged, What: "kept", Why: "mine does not promise it", OfDefault: true},
-		{Kind: run.NotJudged, What: "durable", Why: "mine promises no persistence", OfDefault: true},
+		{Kind: run.NotChecked, What: "kept", Why: "mine does not promise it", OfDefault: true},
+		{Kind: run.NotChecked, What: "durable", Why: "mine promises no persistence", OfDefault: true},
 	})
 	withCode(t, exit.OK, "replay", string(result.Folder))
 }

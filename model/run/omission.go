@@ -39,14 +39,12 @@ type OmissionKind string
 
 // The kinds of omission.
 const (
-	// NotJudged is a property.
-	NotJudged OmissionKind = "not judged"
 	// NotRequired is a condition that had to occur sometimes.
 	NotRequired OmissionKind = "not required"
 	// NotApplied is a field of the scenario, or a flag.
 	NotApplied OmissionKind = "not applied"
-	// NotChecked is a setting that was passed on, although the server may ignore it, or a part of a run that is too
-	// short to show anything.
+	// NotChecked is a property, a setting that was passed on although the server may ignore it, or a part of a run that
+	// is too short to show anything.
 	NotChecked OmissionKind = "not checked"
 	// NotInjected is a kind of fault.
 	NotInjected OmissionKind = "not injected"
@@ -86,6 +84,11 @@ func (f Folder) ReadOmissions(name string) ([]Omission, error) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
+	}
+	for i, o := range file.Omissions {
+		if o.Kind == "not judged" { // the name in earlier releases
+			file.Omissions[i].Kind = NotChecked
+		}
 	}
 	return file.Omissions, f.CheckFormat(name, file.Format, omissionsFormat)
 }

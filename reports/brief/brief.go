@@ -92,7 +92,7 @@ func OfOne(r run.Run, all []verdict.Verdict, v verdict.Verdict) Brief {
 	var others []string
 	for _, other := range all {
 		if fails(other) && other.Property != v.Property {
-			others = append(others, string(other.Property))
+			others = append(others, other.Property.Described())
 		}
 	}
 	if len(others) > 0 {
@@ -160,8 +160,8 @@ func ofVerdict(v verdict.Verdict) Item {
 	at, evidence := signature.FirstEvidence(run.Run{}, v)
 	switch {
 	case v.Outcome == verdict.Holds:
-		return Item{Label: Holds, Text: fmt.Sprintf("%s holds, but the scenario expects it to be %s.", v.Property,
-			v.Expected)}
+		return Item{Label: Holds, Text: fmt.Sprintf("%s holds, but the scenario expects it to be %s.",
+			v.Property.Described(), v.Expected)}
 	case slices.Contains(measure.ImpactNames(), v.Property):
 		text := fmt.Sprintf("Your objective %s: %s", v.Property, cmp.Or(v.Reason, evidence))
 		return Item{Label: Missed, Objective: string(v.Property), At: at, Text: sentence(text), Before: v.Before}
@@ -173,7 +173,8 @@ func ofVerdict(v verdict.Verdict) Item {
 		evidence = sentence(v.Reason) + " " + evidence
 	}
 	return Item{
-		Label: string(v.Outcome), At: at, Text: sentence(evidence), Violates: "Violates " + string(v.Property) + ".",
+		Label: string(v.Outcome), At: at, Text: sentence(evidence),
+		Violates: "Violates " + v.Property.Described() + ".",
 	}
 }
 
@@ -232,10 +233,7 @@ func seenByClients(i verdict.Incident) bool {
 var longValue = regexp.MustCompile(`("\w{8})\w{100,}"`)
 
 func ofIncident(i verdict.Incident) Item {
-	var names []string
-	for _, property := range i.Properties {
-		names = append(names, string(property))
-	}
+	names := verdict.Described(i.Properties...)
 	i.Evidence.Text = strings.ReplaceAll(i.Evidence.Text, "#"+model.DefaultCluster, "")
 	i.Evidence.Text = longValue.ReplaceAllString(i.Evidence.Text, `$1…"`)
 	item := Item{
@@ -279,7 +277,7 @@ func (b *Brief) addUndecided(r run.Run, undecided []verdict.Verdict) {
 	names := func(verdicts []verdict.Verdict) string {
 		var all []string
 		for _, v := range verdicts {
-			all = append(all, string(v.Property))
+			all = append(all, v.Property.Described())
 		}
 		return strings.Join(all, ", ")
 	}

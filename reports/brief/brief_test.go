@@ -38,10 +38,10 @@ func TestScreen(t *testing.T) {
 
   late  n3 served old instances until 25.0 s after the heal, and had recovered by 60.0 s. Example: n3 lacks a.
         The limit is 20 s: bounds.converge in the scenario file.
-        Before: n1 was killed. n3 was cut off. Violates durable.
+        Before: n1 was killed. n3 was cut off. Violates durable “persistent writes are listed in time and never lost”.
 
   1 other check holds.
-  undecided: kept (the report says why)
+  undecided: kept “a node lists the clients whose heartbeats it accepts” (the report says why)
   next    muster explain cut`, strings.Join(b.Screen("cut seed 1", Row{"next", "muster explain cut"}), "\n"))
 }
 
@@ -52,10 +52,10 @@ func TestOneIncidentFitsAndKeepsTheCauseOfAnError(t *testing.T) {
 		i.What, i.Evidence.Text = "", "opening "+long+": ENOSPC"
 		i.Before.Events = slices.Repeat([]verdict.Event{{Text: long}}, 4)
 		b := Of(run.Run{}, []verdict.Verdict{v})
-		b.Notes = slices.Repeat([]Note{{Label: "not judged", Text: "kept", Why: long}}, 6)
+		b.Notes = slices.Repeat([]Note{{Label: "not checked", Text: "kept", Why: long}}, 6)
 		lines := b.Screen("cut seed 1", Row{"report", "r"}, Row{"next", "n"})
 		assert.LessOrEqual(t, len(lines), MaxLines, filler)
-		assert.Regexp(t, "opening.*ENOSPC.*not judged: kept", strings.Join(lines, ""))
+		assert.Regexp(t, "opening.*ENOSPC.*not checked: kept", strings.Join(lines, ""))
 		for _, line := range lines {
 			assert.LessOrEqual(t, utf8.RuneCountInString(line), 120, filler)
 			assert.NotContains(t, line, "\x1b")

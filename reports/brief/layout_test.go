@@ -51,7 +51,7 @@ func (g generator) withOneIncident(cause string) Brief {
 	for range g.IntN(12) {
 		note := Note{Text: g.text(20)}
 		if g.IntN(2) == 0 {
-			note.Label, note.Why = "not judged", g.text(20)
+			note.Label, note.Why = "not checked", g.text(20)
 		}
 		b.Notes = append(b.Notes, note)
 	}

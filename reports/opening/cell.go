@@ -254,7 +254,7 @@ func listsCell(f account.Flawed, c account.Column) Cell {
 	}
 	whose := ""
 	if f.OfRollCall {
-		whose = " (roll call)"
+		whose = " (muster's own)"
 	}
 	return timed(impaired, "some "+f.Flaw+" for", longest).
 		inFull("%s for up to %s%s", instances, Length(longest), whose).

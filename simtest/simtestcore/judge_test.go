@@ -32,6 +32,6 @@ func TestExitsUnderDiskFaultsAreJudgedAndCounted(t *testing.T) {
 			require.Empty(t, verdicts)
 			continue
 		}
-		require.Contains(t, verdicts[0].Reason, "1 exit excused: "+string(c.excusedBy))
+		require.Contains(t, verdicts[0].Reason, "1 exit allowed: "+string(c.excusedBy))
 	}
 }

@@ -79,7 +79,7 @@ func (h *Horizons) Next(v facts.View, newest time.Duration) (strict, required Ho
 		strict = Horizon{v.Asked, "the read is linearizable"}
 	}
 	if at := h.Groups.Horizon(v); at >= strict.At && h.Groups.IsFromMember(v) {
-		return strict, Horizon{at, "no fault excuses the delay"}
+		return strict, Horizon{at, "no fault explains the delay"}
 	}
 	return strict, strict
 }

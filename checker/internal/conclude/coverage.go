@@ -27,7 +27,7 @@ type Exemption struct{ Name, Text string }
 func (e Exemption) AddTo(v verdict.Verdict, count int, unit string) verdict.Verdict {
 	if count > 0 {
 		v.Exempt = append(v.Exempt, verdict.Exemption{Name: e.Name, Count: count})
-		v.Reason += fmt.Sprintf("; not judged: %s %s", words.Counted(count, unit), e.Text)
+		v.Reason += fmt.Sprintf("; not checked: %s %s", words.Counted(count, unit), e.Text)
 	}
 	return v
 }
@@ -61,11 +61,11 @@ func (c *Counter) AddTo(v verdict.Verdict) verdict.Verdict {
 		rest -= c.exempt[why]
 	}
 	if c.Judged < rest {
-		v.Reason += fmt.Sprintf("; %d of %s judged, the others fell into a change or a fault",
+		v.Reason += fmt.Sprintf("; %d of %s checked, the others fell into a change or a fault",
 			c.Judged, words.Counted(rest, c.Unit))
 	}
 	if c.AnyHealth > 0 {
-		v.Reason += fmt.Sprintf("; %d of the judged allowed either health", c.AnyHealth)
+		v.Reason += fmt.Sprintf("; %d of those could be healthy or unhealthy", c.AnyHealth)
 	}
 	return v
 }

@@ -181,7 +181,7 @@ func WithSkipped(plan run.Plan, v verdict.Verdict) verdict.Verdict {
 		skipped = append(skipped[:maxNamed], words.Counted(len(skipped)-maxNamed, "other fault"))
 		fallthrough
 	default:
-		v.Reason += "; not injected, and so not judged: " + words.ListOf(skipped)
+		v.Reason += "; not injected, and so not checked: " + words.ListOf(skipped)
 	}
 	return v
 }

@@ -123,7 +123,7 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 	case v.Linearizable():
 		m.Impossible = incident.StaleRead
 	default:
-		m.Impossible = "lacked an acknowledged write, but showed a later one"
+		m.Impossible = "skipped a persistent write while listing newer ones"
 	}
 	a.mismatches = append(a.mismatches, m)
 }

@@ -68,7 +68,7 @@ func concludeExpiry(t *tally, all *classes, in history.Input, v verdict.Verdict)
 			unhealthy, removed)
 	}
 	if len(e.delayed) > 0 {
-		v.Reason += fmt.Sprintf("; %s of up to %s excused: faults restarted the deadline",
+		v.Reason += fmt.Sprintf("; %s of up to %s allowed: faults restarted the deadline",
 			words.Counted(len(e.delayed), "delay"), words.Tenths(slices.Max(slices.Collect(maps.Values(e.delayed)))))
 	}
 	return v

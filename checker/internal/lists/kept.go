@@ -25,7 +25,7 @@ func Kept(_ context.Context, in history.Input) verdict.Verdict {
 	guarantee := fmt.Sprintf(
 		"A node lists an instance for %s after each heartbeat that it acknowledged, and as healthy "+
 			"for %s. This applies once the node has acknowledged heartbeats for %s without a fault of its own. Faults "+
-			"of other nodes and of links are no excuse.",
+			"of other nodes and of links make no exception.",
 		words.Bound(in.EarliestRemoval()), words.Bound(b.UnhealthyAfter), words.Bound(b.Converge))
 	return judgeChecks(in, verdict.Verdict{Property: verdict.Kept, Guarantee: guarantee}, concludeKept)
 }

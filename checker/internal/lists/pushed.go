@@ -129,10 +129,10 @@ func concludePushed(
 			words.Counted(len(judged), "subscription"), len(all))
 	}
 	if n := found.Unconfirmed(); n > 0 {
-		result.Reason += "; not judged: " + words.Counted(n, "subscription") + " differed only between polls"
+		result.Reason += "; not checked: " + words.Counted(n, "subscription") + " differed only between polls"
 	}
 	if len(found.Doubts) > 0 {
-		result.Reason += "; not judged: health in " + words.Counted(len(found.Doubts), "subscription") +
+		result.Reason += "; not checked: health in " + words.Counted(len(found.Doubts), "subscription") +
 			" while the protect threshold could explain a difference"
 	}
 	return result

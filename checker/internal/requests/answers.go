@@ -55,7 +55,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 		switch o := sent[i]; {
 		case !coverage.Count(outcome.Unjudged == "") && !skipped.Exists():
 			skipped = conclude.Doubtf(verdict.CauseNothingToJudge,
-				"the first request that is not judged is %s, because %s",
+				"the first request that is not checked is %s, because %s",
 				describeExchange(exchanges[i]), outcome.Unjudged)
 		case outcome.Problem != "":
 			e := verdict.Evidence{T: o.Completed.T, Client: o.Invoked.Client, Op: o.Invoked.Op, Node: history.NodeOf(o)}
@@ -78,7 +78,7 @@ func Answers(_ context.Context, in history.Input) verdict.Verdict {
 		return conclude.Without(conclude.Undecided(result, verdict.CauseNothingToJudge, "no script has sent a request"),
 			skipped)
 	}
-	return conclude.Without(conclude.Holds(result, "the answers agreed with the model; %d of %s judged",
+	return conclude.Without(conclude.Holds(result, "the answers agreed with the model; %d of %s checked",
 		coverage.Judged, words.Counted(coverage.Total, "request")), skipped)
 }
 

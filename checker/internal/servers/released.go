@@ -30,7 +30,7 @@ func Released(_ context.Context, in history.Input) verdict.Verdict {
 			"connections, goroutines and memory return to the level of an idle cluster within 5 minutes."}
 	rules := tolerance.Released.For(in, "resource")
 	if in.Tolerates(verdict.EndedGoroutines) {
-		result.Guarantee += fmt.Sprintf(" The memory that Go keeps for ended goroutines is excused (%s).",
+		result.Guarantee += fmt.Sprintf(" The memory that Go keeps for ended goroutines is allowed (%s).",
 			verdict.EndedGoroutines)
 	}
 	drain := in.Run.Drain
@@ -56,7 +56,7 @@ func Released(_ context.Context, in history.Input) verdict.Verdict {
 			result.Excused = []verdict.Excuse{
 				{Tolerance: verdict.EndedGoroutines, Count: 1, First: leakEvidence(in, r)},
 			}
-			excused = fmt.Sprintf("; %d more %s excused: %s", r.Excess(drain), r.Name, verdict.EndedGoroutines)
+			excused = fmt.Sprintf("; %d more %s allowed: %s", r.Excess(drain), r.Name, verdict.EndedGoroutines)
 			continue
 		}
 		leaked = append(leaked, r.Name)
@@ -72,7 +72,7 @@ func Released(_ context.Context, in history.Input) verdict.Verdict {
 	if !facts.ReportsHeap(drain) {
 		return conclude.Holds(result,
 			"connections and goroutines were back at their idle level %s after the clients were "+
-				"gone; memory is not judged, because the node does not log "+
+				"gone; memory is not checked, because the node does not log "+
 				"%s", words.Bound(drain.After), run.EventNodeUsage)
 	}
 	return conclude.Holds(result,

@@ -90,7 +90,7 @@ func Unblocked(_ context.Context, in history.Input) verdict.Verdict {
 		result.Excused = []verdict.Excuse{
 			{Tolerance: verdict.GoroutineLeak, Count: countBlocked(excused), First: first},
 		}
-		result.Reason += fmt.Sprintf("; %s excused: %s (%s)", goroutines(excused), verdict.GoroutineLeak, first.Text)
+		result.Reason += fmt.Sprintf("; %s allowed: %s (%s)", goroutines(excused), verdict.GoroutineLeak, first.Text)
 	}
 	return result
 }

@@ -95,11 +95,11 @@ func (e *Excuses[W]) AddTo(v verdict.Verdict) verdict.Verdict {
 		if total := e.counts[r.Tolerance]; total != nil && i == first {
 			noun := cmp.Or(e.Nouns[r.Tolerance], e.noun)
 			v.Excused = append(v.Excused, *total)
-			v.Reason += fmt.Sprintf("; %s excused: %s", words.Counted(total.Count, noun), r.Tolerance)
+			v.Reason += fmt.Sprintf("; %s allowed: %s", words.Counted(total.Count, noun), r.Tolerance)
 		}
 	}
 	if len(conditions) > 0 {
-		v.Guarantee += " " + e.Subject + " is excused if " + strings.Join(conditions, ", or if ") + "."
+		v.Guarantee += " " + e.Subject + " is allowed if " + strings.Join(conditions, ", or if ") + "."
 	}
 	return v
 }

@@ -43,7 +43,7 @@ func (c Outage) String() string {
 		which += " to " + c.Node
 	}
 	if c.IsPartial {
-		which += " outside the roll calls"
+		which += " of the load"
 	}
 	who := ""
 	if 0 < len(c.Clients) && len(c.Clients) < c.Of {

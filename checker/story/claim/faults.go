@@ -64,7 +64,8 @@ func (c Fault) String() string {
 	if text, ok := ofClocks(s); ok {
 		return fmt.Sprintf("%s %s%s.", text, when, effect)
 	}
-	return fmt.Sprintf("muster %s %s %s%s.", s.Kind.Fault().Past, object, when, effect)
+	f := s.Kind.Fault()
+	return fmt.Sprintf("%s %s %s %s%s.", cmp.Or(f.Subject, "muster"), f.Past, object, when, effect)
 }
 
 // ofClocks words a step on clocks with the clocks as its subject: "The clock of n2 was set 1 h behind". ok is false for

@@ -72,7 +72,7 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	}
 	c.describeReach(&r)
 	for _, property := range c.unjudged() {
-		r.Omit("no run has judged them", "property "+property)
+		r.Omit("no run has checked them", "property "+property)
 	}
 	for _, feature := range c.baseLacks {
 		r.Omit("no case can use what the base lacks", feature)

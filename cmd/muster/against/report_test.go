@@ -196,7 +196,7 @@ func TestAComparisonNamesThePromisesThatNoRunHasJudged(t *testing.T) {
 	s.first(named("drawn")[0], took(2000), changed)
 	_, printed := s.result(t)
 	require.Regexp(t, "^Result: .*; not everything was compared\n", printed)
-	require.Contains(t, printed, "Not compared, because no run has judged them: property pushed.")
+	require.Contains(t, printed, "Not compared, because no run has checked them: property pushed.")
 }
 
 func TestARegressionDoesNotHideWhatWasNotCompared(t *testing.T) {

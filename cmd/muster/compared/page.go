@@ -28,7 +28,7 @@ type Question struct {
 // Questions returns the scenarios of the comparison, in the order of their tables.
 func Questions() []Question {
 	return []Question{
-		{"leader-killed", "The leader is killed, and started again after a roll call"},
+		{"leader-killed", "The leader is killed, and started again after the others have taken over"},
 		{"zone-cut-off", "The leader's zone is cut off for 20 s, with the clients in it"},
 		{"one-way-cut", "A follower does not hear the leader for 20 s, which hears it"},
 		{"node-paused", "The leader is paused for 12 s"},
@@ -113,7 +113,7 @@ func Legend() []string {
 		"Could not register, could not read: a client's longest period of failed attempts, for the median client and " +
 			"the worst one. Dead instances listed: how long after their last sign of life. Live instances " +
 			"missing: how many a node did not list, and the longest such gap. Writes lost or stale: a list " +
-			"lacked an acknowledged persistent write for longer than the faults excuse. Non-monotonic reads: a " +
+			"lacked an acknowledged persistent write for longer than the faults explain. Non-monotonic reads: a " +
 			"client read older data than it had read before.",
 		"Figures are medians over the runs, with the range in brackets. " + nothing +
 			" means not guaranteed or not measured.",

@@ -46,7 +46,7 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 	fmt.Fprint(c.Stdout, matrix)
 	inapplicable := c.printInapplicable(results)
 	if skipped := matrix.All.Skipped - inapplicable; skipped > 0 {
-		fmt.Fprintf(c.Stdout, "not judged: %d of the cases (each %s)\n", skipped, skipReason)
+		fmt.Fprintf(c.Stdout, "not checked: %d of the cases (each %s)\n", skipped, skipReason)
 	}
 	if len(listed) > 0 {
 		fmt.Fprintf(c.Stdout, "known differences of muster's node: %d (%s gives the reasons)\n",
@@ -57,9 +57,9 @@ func (c Check) score(results []golden.Result, deliberate map[string]string) erro
 	}
 	switch identical, compatible := matrix.All.Shares(); {
 	case matrix.All.Played() == 0 && inapplicable > 0:
-		return exit.Failedf("no case was judged: the server lacks the old HTTP API; try --only grpc")
+		return exit.Failedf("no case was checked: the server lacks the old HTTP API; try --only grpc")
 	case matrix.All.Played() == 0:
-		return exit.Failedf("no case was judged: each %s", skipReason)
+		return exit.Failedf("no case was checked: each %s", skipReason)
 	case identical < c.Strict:
 		return exit.Unexpectedf("%.1f %% of the cases are identical, but --strict requires %g %%", identical, c.Strict)
 	case c.Compatible != nil && compatible < *c.Compatible:

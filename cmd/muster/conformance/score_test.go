@@ -107,6 +107,6 @@ func TestSkippedCasesAreNamedAndCannotPassAlone(t *testing.T) {
 	for want, results := range map[int][]golden.Result{exit.Failed: {skipped}, exit.OK: {skipped, mixed[0]}} {
 		var out strings.Builder
 		require.Equal(t, want, exit.Code(Check{system: onTarget, Stdout: &out}.score(results, nil)))
-		require.Contains(t, out.String(), "not judged: 1 of the cases (each needs a different number of nodes")
+		require.Contains(t, out.String(), "not checked: 1 of the cases (each needs a different number of nodes")
 	}
 }

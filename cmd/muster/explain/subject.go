@@ -210,7 +210,7 @@ func (s *subject) Controls(reduced candidate) (controls []diagnose.Control[cases
 	for i, call := range reduced.Load.Load.RollCalls {
 		if call.Expiry {
 			control := diagnose.Control[cases.Setup]{
-				Case: reduced.Clone(), Text: fmt.Sprintf("the silence of a client in the roll call from %v", call.From),
+				Case: reduced.Clone(), Text: fmt.Sprintf("the silence of muster's own test client from %v", call.From),
 			}
 			control.Case.Load.Load.RollCalls = slices.Clone(reduced.Load.Load.RollCalls)
 			control.Case.Load.Load.RollCalls[i].Expiry = false

@@ -228,13 +228,13 @@ func (r *report) conclude(p explore.Progress, why string) {
 		for _, o := range unjudged {
 			names = append(names, o.What)
 		}
-		lines = append(lines, "not judged in any run: "+strings.Join(names, ", "))
+		lines = append(lines, "not checked in any run: "+strings.Join(names, ", "))
 	} else {
 		lines = append(lines, reports.OmissionLines(unjudged)...)
 	}
 	if len(p.Unpromised) > 0 && !r.terse(p) {
 		counts := countsOf(slices.Sorted(maps.Keys(p.Unpromised)), p.Unpromised)
-		lines = append(lines, "runs not judged, since their faults void the promise: "+counts)
+		lines = append(lines, "runs not checked, since their faults void the promise: "+counts)
 	}
 	hasRoom := !r.terse(p) || r.on.DrawsTriggers // beside a failure, only what may explain it gets a line
 	if note := r.on.TriggerNote(); note != "" && hasRoom {
@@ -300,10 +300,10 @@ func (r *report) showCounts(p explore.Progress) {
 
 	excused := slices.DeleteFunc(verdict.Tolerances(), func(t verdict.Tolerance) bool { return p.Excused[t] == 0 })
 	if len(excused) > 0 || len(p.ExcusedRequests) == 0 {
-		printRow(w, "excused", cmp.Or(countsOf(excused, p.Excused), "nothing"))
+		printRow(w, verdict.Allowed, cmp.Or(countsOf(excused, p.Excused), "nothing"))
 	}
 	if names := slices.Sorted(maps.Keys(p.ExcusedRequests)); len(names) > 0 {
-		printRow(w, "excused", "failed requests: "+countsOf(names, p.ExcusedRequests))
+		printRow(w, verdict.Allowed, "failed requests: "+countsOf(names, p.ExcusedRequests))
 	}
 	for i, failure := range r.saved {
 		fmt.Fprintf(w, "  failed   %d like %s\n", p.Findings[i].Count, failure.Folder)
@@ -320,11 +320,11 @@ func (s Search) unjudged(
 ) (omitted []run.Omission) {
 	if s.Spec.Applications.Any() {
 		for _, property := range s.Ignored {
-			omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: property, Why: "--ignore"})
+			omitted = append(omitted, run.Omission{Kind: run.NotChecked, What: property, Why: "--ignore"})
 		}
 		if s.Spec.Applications.Request == nil {
 			omitted = append(omitted, run.Omission{
-				Kind: run.NotJudged, What: string(verdict.Served),
+				Kind: run.NotChecked, What: string(verdict.Served),
 				Why: "no call was tested; add --request :PORT/PATH to call the consumer",
 			})
 		}
@@ -358,7 +358,7 @@ func (s Search) unjudged(
 		default:
 			why = "it held in no run so far"
 		}
-		omitted = append(omitted, run.Omission{Kind: run.NotJudged, What: string(property), Why: why})
+		omitted = append(omitted, run.Omission{Kind: run.NotChecked, What: string(property), Why: why})
 	}
 	return omitted
 }

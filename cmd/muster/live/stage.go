@@ -185,7 +185,7 @@ func (s *targetStage) Advance(ctx context.Context, until time.Duration) error {
 	now, watches := s.Now(), s.watches()
 	if calls := s.scenario.Load.RollCalls[s.rollCalls:]; len(calls) > 0 && now >= calls[0].From+s.postponed {
 		s.rollCalls++
-		s.say("roll call: trying every kind of call at each node")
+		s.say("trying every kind of call at each node")
 		if err := s.CallRoll(); err != nil {
 			return err
 		}

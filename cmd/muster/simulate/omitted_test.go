@@ -22,8 +22,8 @@ func TestEveryReportNamesWhatWasLeftOutOnce(t *testing.T) {
 	jobs := runnertest.Jobs(out, 3)
 	for i := range jobs[:2] {
 		jobs[i].Omitted = []run.Omission{
-			{Kind: run.NotJudged, What: "spread", Why: "no promise"},
-			{Kind: run.NotJudged, What: "kept", Why: "no promise"},
+			{Kind: run.NotChecked, What: "pushed", Why: "no promise"},
+			{Kind: run.NotChecked, What: "alike", Why: "no promise"},
 		}
 	}
 	jobs[0].Scenario.Plan = scenarios.Plan{scenarios.At(time.Second, scenarios.Crash(scenarios.Leader))}
@@ -41,10 +41,11 @@ func TestEveryReportNamesWhatWasLeftOutOnce(t *testing.T) {
 	require.NoError(t, sweep.Write(t.Context(), swept, "", func(run.Run) run.Folder { return "" }))
 
 	page := read(t, string(jobs[1].Folder), run.ReportFile)
-	ofRuns := []string{"not judged in 2 of 3 runs: kept, spread (no promise)", "not injected in 1 of 3 runs: crash ("}
+	const names = "alike “replicas are identical”, pushed “subscribers learn of changes”"
+	ofRuns := []string{"not checked in 2 of 3 runs: " + names + " (no promise)", "not injected in 1 of 3 runs: crash ("}
 	overview := append([]string{"not run: members (no such flag)"}, ofRuns...)
 	junit := []string{
-		`name="not judged: kept, spread"`, `<skipped message="not judged in 2 of 3 runs: no promise"`,
+		`name="not checked: ` + names + `"`, `<skipped message="not checked in 2 of 3 runs: no promise"`,
 		`name="not run: members"`, `name="not injected: crash"`,
 	}
 	for name, c := range map[string]struct {
@@ -56,7 +57,7 @@ func TestEveryReportNamesWhatWasLeftOutOnce(t *testing.T) {
 		"Markdown":       {markdown.String(), overview},
 		"index":          {read(t, out, reports.IndexFile), overview},
 		"JUnit":          {read(t, out, JUnitFile), junit},
-		"run page":       {page, []string{"not judged: kept, spread (no promise)"}},
+		"run page":       {page, []string{"not checked: " + names + " (no promise)"}},
 		"sweep page":     {read(t, swept, reports.IndexFile), overview},
 		"sweep Markdown": {read(t, swept, "summary.md"), overview},
 		"sweep JUnit":    {read(t, swept, JUnitFile), junit},

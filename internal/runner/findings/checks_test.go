@@ -58,7 +58,7 @@ func TestNATSMayAssertAboutAFaultyDisk(t *testing.T) {
 	}
 	got := asserted()
 	require.Equal(t, verdict.Holds, got.Outcome, "%v", got.Evidence)
-	require.Contains(t, got.Reason, "excused: failed-disk-call")
+	require.Contains(t, got.Reason, "allowed: failed-disk-call")
 	t.Log(got)
 
 	history.RecordTolerances(&in.Run, nil)

@@ -65,7 +65,7 @@ func TestManyConnectionsLeaveOnlyDescriptorsOfGoroutines(t *testing.T) {
 	verdicts, _, err := checker.JudgeFolder(t.Context(), folder)
 	require.NoError(t, err)
 	require.Equal(t, verdict.Holds, verdicts[0].Outcome, verdicts[0].Reason)
-	require.Contains(t, verdicts[0].Reason, "excused: ended-goroutines")
+	require.Contains(t, verdicts[0].Reason, "allowed: ended-goroutines")
 }
 
 // Sampling leaves the run as it is, and gives the same figures in a fork.

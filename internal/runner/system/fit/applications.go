@@ -163,14 +163,14 @@ func HeartbeatOmission() run.Omission {
 		names = append(names, string(property))
 	}
 	return run.Omission{
-		Kind: run.NotJudged, What: strings.Join(names, ", "), Why: "muster cannot see the heartbeats of applications",
+		Kind: run.NotChecked, What: strings.Join(names, ", "), Why: "muster cannot see the heartbeats of applications",
 	}
 }
 
 // withHeartbeatOmission replaces the omissions of the properties that need heartbeats by HeartbeatOmission.
 func withHeartbeatOmission(omitted []run.Omission) []run.Omission {
 	omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool {
-		return o.Kind == run.NotJudged && slices.Contains(scenarios.HeartbeatProperties, verdict.Property(o.What))
+		return o.Kind == run.NotChecked && slices.Contains(scenarios.HeartbeatProperties, verdict.Property(o.What))
 	})
 	return slices.Insert(omitted, 0, HeartbeatOmission())
 }

@@ -91,7 +91,7 @@ func TestReadModesFollowTheLibraryAndTheFile(t *testing.T) {
 func TestConsulsDefaultReadsAreNotJudgedAsLinearizable(t *testing.T) {
 	fitted, omitted := tuned(t, Spec{Registry: "consul"}, withObjectives)
 	assert.NotContains(t, fitted.Expect, verdict.Linearizable)
-	assert.Contains(t, named(omitted, run.NotJudged), "linearizable (the library's default reads are not")
+	assert.Contains(t, named(omitted, run.NotChecked), "linearizable (the library's default reads are not")
 }
 
 // The file that a run stores must repeat that run, whichever release has written it.

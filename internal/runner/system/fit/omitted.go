@@ -36,7 +36,7 @@ func omitted(before, after scenarios.Scenario, why reasons) (all []run.Omission)
 	for _, property := range checker.Properties {
 		_, expected := before.Expect[property]
 		if _, still := after.Expect[property]; expected && !still {
-			add(run.NotJudged, string(property), "expect")
+			add(run.NotChecked, string(property), "expect")
 		}
 	}
 	for _, condition := range before.Sometimes {

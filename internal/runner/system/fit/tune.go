@@ -68,7 +68,7 @@ func (t *tuner) notChecked(what, why string) {
 }
 
 func (t *tuner) notJudged(what, why string) {
-	t.omitted = append(t.omitted, run.Omission{Kind: run.NotJudged, What: what, Why: why})
+	t.omitted = append(t.omitted, run.Omission{Kind: run.NotChecked, What: what, Why: why})
 }
 
 // judges reports whether a scenario expects a verdict for any of the properties.

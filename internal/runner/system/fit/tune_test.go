@@ -220,7 +220,7 @@ func TestScriptsThatCannotBeJudgedAreNamed(t *testing.T) {
 	_, omitted := tuned(t, Spec{}, `load: {scripted: [{name: a, node: 1, service: s, number: 1, ephemeral: true,
   protocol: grpc, actions: [{at: 10s, do: register, every: 1s, until: 20s}]}]}`)
 	require.Len(t, omitted, 1)
-	assert.Equal(t, run.NotJudged, omitted[0].Kind)
+	assert.Equal(t, run.NotChecked, omitted[0].Kind)
 }
 
 func TestAnIgnoredSettingOfOneNodeLeavesTheCommonOne(t *testing.T) {
@@ -294,7 +294,7 @@ func TestARaisedLeaseIsNamed(t *testing.T) {
 
 func TestACapBeyondTheEndLeavesRemovalsUnjudged(t *testing.T) {
 	for lasts, want := range map[string]run.Omission{
-		"190s": {Kind: run.NotJudged, What: "the removal of silent instances",
+		"190s": {Kind: run.NotChecked, What: "the removal of silent instances",
 			Why: "muster's node keeps them for 3m0s with these settings, which is beyond the run's end"},
 		"300s": {Kind: run.NotApplied, What: "the clients' lease",
 			Why: "muster's node removes every silent instance after 3m0s with these settings"},
