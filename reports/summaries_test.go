@@ -453,7 +453,8 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 	}
 	screen := r.firstScreen(false)
 	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
-	require.Regexp(t, `clocks: .* not checked: .* allowed: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
+	require.Regexp(t,
+		`clocks: .* not checked: .* allowed: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
 		strings.Join(strings.Fields(screen), " "))
 }
 

@@ -45,8 +45,8 @@ func TestAdviceOnAnUntriedRecoveryNeverLowersATime(t *testing.T) {
 		"a late roll call": {stop: 65 * s, end: 80 * s, rollCall: model.RollCall{From: 79 * s, Wait: s},
 			want: "; to decide it, set lasts to 95s"},
 		"a whole roll call": {stop: 65 * s, end: 80 * s, rollCall: model.RollCall{From: 52 * s, Wait: s},
-			want: "; no value of load.stop or lasts helps, because even the last of load.roll_calls did not make that call " +
-				"there"},
+			want: "; no value of load.stop or lasts helps, because even the last of load.roll_calls " +
+				"did not make that call there"},
 		"a run that is longer than its file": {stop: 55 * s, end: 90 * s,
 			options: map[string]string{run.OptionAsNacos: "true"},
 			want:    "; to decide it, set load.stop to 61s and set lasts to 90s"},
