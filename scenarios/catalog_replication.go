@@ -29,7 +29,8 @@ func replicationScenarios() []Scenario {
 		Bounds: history.Bounds{Sync: promptSync, MinOperations: 20},
 		Expect: expectUnderVariedLoad.Without(verdict.Released),
 	}
-	prompt.Load.Variety.Pace = time.Second / 2
+	// Each provider writes again before a timer that its last write has started can fire.
+	prompt.Load.Variety.Pace = time.Second / 10
 	promptConnections := withDefaults(prompt).Over(model.GRPC)
 	prompt.Profiles, promptConnections.Name = bothProfiles, "connections-"+prompt.Name
 	return []Scenario{

@@ -88,6 +88,8 @@ func (s Scenario) asFormerlyPrinted() Scenario {
 		s.Plan = powerCuts(1)
 		s.Plan[0].AfterWrite = false
 		s = s.scheduled(allTimes)
+	case "prompt-changes", "connections-prompt-changes":
+		s.Load.Variety.Pace = time.Second / 2
 	case "lying-disks":
 		s.Cluster.Disk = ""
 	}

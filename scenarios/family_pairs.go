@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // The family every-pair crosses the sorts of faults. Each pair has a run, with a round for each arrangement:
@@ -15,7 +16,7 @@ import (
 //	second     |====|       |=====|             |==|    ...
 //	                              |<- calm ->|              |<- calm ->| old state is used | the leader dies
 //
-// Each sort also has runs in which it outlasts the system's timers. family_pairs_load.go has the clients and the end.
+// Each form also has a run in which it outlasts the system's timers. family_pairs_load.go has the clients and the end.
 
 // everyPair returns the family.
 func everyPair() Family {
@@ -165,9 +166,10 @@ func pairMembers() (all []Trial) {
 	}
 	var long []Trial
 	for _, sort := range sorts {
-		long = append(long, longTrial(sort, atLeader, 0))
-		if forms := sort.forms(atFollower); len(forms) > 1 && !forms[1].Kind.Stops() { // all stops look alike later
-			long = append(long, longTrial(sort, atFollower, 1))
+		for form, fault := range sort.forms(atLeader) {
+			if form == 0 || !fault.Kind.Stops() { // all stops look alike later
+				long = append(long, longTrial(sort, []target{atLeader, atFollower}[form%2], form))
+			}
 		}
 	}
 	return slices.Concat(all[:len(all)/2], long, all[len(all)/2:])
@@ -192,7 +194,13 @@ func pairTrial(pair [2]faultSort, turn int) Trial {
 
 // longTrial returns the trial in which one form of a sort lasts until the effects of all timers have been seen.
 func longTrial(sort faultSort, t target, form int) Trial {
-	return timedTrial(fmt.Sprintf("%s at the %s, beyond all timers", sort.name, t.node), func(timing Timing) Scenario {
+	fault := sort.forms(t)[form]
+	var roles []string
+	for _, role := range fault.roles() {
+		roles = append(roles, string(role))
+	}
+	place := fmt.Sprintf("%s (%s of %s), beyond all timers", sort.name, fault.Kind, words.ListOf(roles))
+	return timedTrial(place, func(timing Timing) Scenario {
 		step := sort.step(t, form, pairFrom, pairFrom+timing.Longest+2*timing.Converge)
 		return aroundFaults([]Plan{{step}}, timing)
 	})

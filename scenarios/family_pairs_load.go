@@ -20,7 +20,8 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	plan := slices.Concat(rounds...).expanded()
 	stable := plan.lastTime() + timing.Converge + time.Second
 	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
-	scripts := slices.Concat(oldClients(plan, stable), oppositeWriters(rounds, stable), visitors(rounds, expired))
+	scripts := slices.Concat(oldClients(plan, stable), youngClients(stable), oppositeWriters(rounds, stable),
+		visitors(rounds, expired))
 	for i := range scripts {
 		scripts[i].Number = i + 1
 	}
@@ -129,6 +130,11 @@ func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
 			atEachOwner("leaves", protocol, registers, registersAgain(stable), leaves))
 	}
 	return all
+}
+
+// youngClients returns clients that connect once the cluster has recovered, and die as it is stable.
+func youngClients(stable time.Duration) []model.Scripted {
+	return atEachOwner("young", model.GRPC, does(stable-2*time.Second, model.Register), does(stable, model.ClientSilent))
 }
 
 // oppositeWriters returns a client for each node and each other owner. It registers just after each fault has begun,

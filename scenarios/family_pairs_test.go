@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,10 +20,13 @@ func TestEveryPairOfSortsHasOneValidMember(t *testing.T) {
 		require.NoError(t, trial.Scenario.Validate(), trial.Places)
 		require.Contains(t, trial.Scenario.Claim, trial.Places[0], "a failure names its pair")
 	}
+	require.Len(t, tried, len(pairMembers()), "each trial has its own name")
 	sorts := faultSorts()
 	for i, first := range sorts {
 		require.Equal(t, 1, tried[first.name+" twice"])
-		require.Equal(t, 1, tried[first.name+" at the leader, beyond all timers"])
+		require.True(t, slices.ContainsFunc(pairMembers(), func(trial Trial) bool {
+			return strings.HasPrefix(trial.Places[0], first.name+" (")
+		}), "%s never outlasts the timers", first.name)
 		for _, second := range sorts[i+1:] {
 			require.Equal(t, 1, tried[first.name+" and "+second.name])
 		}

@@ -61,18 +61,18 @@ type catalogFailure struct {
 	isOfFile bool
 }
 
-// firstFailure tries the families, then the scenarios, and then the bug's file.
+// firstFailure tries the scenarios, then the families, which cost more, and then the bug's file.
 func (t catalogTrial) firstFailure(ctx context.Context) (catalogFailure, error) {
 	log.Printf("running the catalog with %s", t.bug.name)
-	var batches [][]string
-	for _, family := range scenarios.Families() {
-		batches = append(batches, []string{family.Name})
-	}
 	var names []string
 	for _, s := range scenarios.Catalog() {
 		names = append(names, s.Name)
 	}
-	for _, batch := range slices.AppendSeq(batches, slices.Chunk(names, catalogBatch)) {
+	batches := slices.Collect(slices.Chunk(names, catalogBatch))
+	for _, family := range scenarios.Families() {
+		batches = append(batches, []string{family.Name})
+	}
+	for _, batch := range batches {
 		results, err := t.withBug(ctx, t.seed, batch...)
 		if err != nil {
 			return catalogFailure{}, err
