@@ -127,6 +127,7 @@ func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
 		Recovers: reach.Recovers(in, v.Property), Obstacle: reach.Obstacle(in, v.Property),
 		Needed: exercise.Needed(in.Bounds, facts.Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
 	}
+	a.Step = exercise.IdleStep(in, v.Cause)
 	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	a.Invoked, a.Succeeded = exercise.CountOperations(in)
 	return a.Advise()

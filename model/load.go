@@ -110,17 +110,17 @@ type Load struct {
 	// read and write PersistentServices keys or streams, according to OperationsPerSecond, ReadShare and Stop. An
 	// observer reads everything each ObserveInterval and Subscribers watch keys, both until the end. EphemeralClients
 	// hold leases and renew them each BeatInterval. Of the other fields above, only Timeout and WarmUp apply.
-	Store Store `json:"store,omitempty"`
+	Store Store `json:"store,omitempty" internal:"true"`
 	// StoreFeatures adds transactions and operators to the clients of a Store.
-	StoreFeatures StoreFeatures `json:"store_features,omitzero"`
+	StoreFeatures StoreFeatures `json:"store_features,omitzero" internal:"true"`
 	// WatchFor is roughly how long a subscriber of a Store stays with one server. 0 means until its watch breaks.
-	WatchFor time.Duration `json:"watch_for_ns,omitempty"`
+	WatchFor time.Duration `json:"watch_for_ns,omitempty" internal:"true"`
 	// CompactInterval is how often the history of a Store, or of etcd beside Applications, is compacted. 0: never.
 	CompactInterval time.Duration `json:"compact_interval_ns,omitempty"`
 	// Padding is how many bytes etcd's clients add to each value that they put or swap. The history omits them.
-	Padding int `json:"padding,omitempty"`
+	Padding int `json:"padding,omitempty" internal:"true"`
 	// DirectReads makes the observers of NATS's Keys read with one batched direct get instead of a consumer.
-	DirectReads bool `json:"direct_reads,omitempty"`
+	DirectReads bool `json:"direct_reads,omitempty" internal:"true"`
 	// Namespace is where everything is registered. Empty: DefaultNamespace.
 	Namespace string `json:"namespace,omitempty"`
 	// Prefix starts every service name, so that two runs against one cluster do not collide.

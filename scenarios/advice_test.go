@@ -40,6 +40,11 @@ func edited(t *testing.T, scenario map[string]any, e story.Edit) {
 	field, appends := strings.CutSuffix(e.Field, "[]")
 	path := strings.Split(field, ".")
 	parent, name := scenario, path[len(path)-1]
+	if e.Step != "" {
+		plan := scenario["plan"].([]any)
+		isMeant := func(step any) bool { return step.(map[string]any)["kind"] == string(e.Step) }
+		parent = plan[slices.IndexFunc(plan, isMeant)].(map[string]any)
+	}
 	for _, key := range path[:len(path)-1] {
 		if list, ok := parent[key].([]any); ok {
 			parent[key] = slices.DeleteFunc(list, func(element any) bool { return element == name })
@@ -90,7 +95,8 @@ func requireProgress(t *testing.T, file map[string]any, e story.Edit) {
 }
 
 // follow changes a scenario, runs it and applies the advice, until the property holds. It returns the changed fields.
-func (c adviceCase) follow(t *testing.T, scenario string) (changed []string) {
+// The advice must name the causes.
+func (c adviceCase) follow(t *testing.T, scenario string, causes ...string) (changed []string) {
 	var file map[string]any
 	require.NoError(t, yaml.Unmarshal([]byte(scenario), &file))
 	for change := range strings.SplitSeq("expect."+string(c.property)+"=holds; "+c.changes, ";") {
@@ -117,6 +123,9 @@ func (c adviceCase) follow(t *testing.T, scenario string) (changed []string) {
 		}
 		edits := checker.Advise(in, v)
 		require.NotEmpty(t, edits)
+		for _, cause := range causes {
+			require.Contains(t, v.Reason, cause)
+		}
 		for _, e := range edits {
 			require.Contains(t, v.Reason, e.String())
 			requireProgress(t, file, e)
@@ -196,6 +205,37 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{verdict.Exercised, calling + "sometimes=[member-down]", "sometimes.member-down"},
 		{verdict.Exercised, calling + resumed + "load.warm_up=8s; lasts=12s", "warm_up"},
 	})
+}
+
+func TestFollowingAdviceOnAStepWithoutEffectDecidesTheRun(t *testing.T) {
+	slow.Test(t, "it makes eight runs of a minute")
+	t.Parallel()
+	const cut = "{at: 15s, for: 15s, kind: isolate, on: n3}, "
+	for name, c := range map[string]struct{ file, field, cause string }{
+		"a port that nothing uses": {
+			"load: {ephemeral_clients: 4, protocol: grpc}\n" +
+				"plan: [{at: 15s, for: 10s, kind: isolate, on: all, port: 8848}]",
+			"port", "only the packets of port 8848",
+		},
+		"a link that is cut already": {
+			"plan: [" + cut + "{at: 20s, for: 5s, kind: clogged-link, sides: [[n1], [n3]]}]",
+			"optional", `"isolate n3" was in force`,
+		},
+		"a node that is down": {
+			"plan: [{at: 15s, for: 15s, kind: kill, on: n3}, {at: 20s, for: 5s, kind: slow-disk, on: n3, delay: 1s}]",
+			"optional", `"kill n3" was in force`,
+		},
+		"datagrams that nobody sends": {
+			"load: {ephemeral_clients: 4}\nplan: [{at: 15s, for: 10s, kind: isolate, on: n3, udp: true}]",
+			"udp", "only datagrams",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			changed := adviceCase{property: verdict.Exercised}.follow(t, "expect: {}\n"+c.file, c.cause)
+			require.Equal(t, []string{c.field}, changed)
+		})
+	}
 }
 
 // failsOver is a complete file without roll calls. Its clients stop after the recovery, but they stay with the node

@@ -81,10 +81,9 @@ func (s Scenario) isSlowAt(at time.Duration) bool {
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
-// faults that it never undoes. It also says so if the file's faults are too short for a roll call, or if a step has
-// nothing to undo.
+// faults that it never undoes. It also says so if the file's faults are too short for a roll call.
 func (s Scenario) Undecidable() (all []run.Omission) {
-	all = append(s.idleUndo(), s.idleParameters()...)
+	all = s.idleParameters()
 	if s.IsBuiltIn() || s.Applications.Any() {
 		return all
 	}

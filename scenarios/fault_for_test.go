@@ -123,23 +123,24 @@ func TestAnUndoBesideForMayHaveAnotherUse(t *testing.T) {
 	}
 }
 
-func TestAStepWithNothingToUndoLoadsAndIsNamed(t *testing.T) {
+func TestAStepWithNothingToUndoIsRefused(t *testing.T) {
 	for plan, want := range map[string]string{
-		planOf("15s restart, on: [n1]"):          "step 1, whose restart has nothing to undo",
-		planOf("15s bring-online, on: [e1]"):     "step 1, whose bring-online has nothing to undo",
-		planOf("15s kill, on: [n1]", "20s heal"): "step 2, whose heal has nothing to undo",
+		planOf("15s restart, on: [n1]"):          "write the fault instead, as in {kind: terminate, for: 10s}",
+		planOf("15s bring-online, on: [e1]"):     "step 1: bring-online has nothing to undo",
+		planOf("15s kill, on: [n1]", "20s heal"): "step 2: heal has nothing to undo",
 
+		planOf("15s terminate, on: [n1], for: 10s"):                    "",
+		planOf("15s restart, on: [n1], optional: true"):                "",
 		planOf("15s kill, on: [n1]", "20s restart, on: [n1]"):          "",
 		planOf("15s full-disk, on: [n1]", "20s restart, on: [n1]"):     "",
 		planOf("15s take-offline, on: e1", "20s bring-online, on: e1"): "",
 	} {
-		named := ""
-		for _, o := range filled(t, plan).Undecidable() {
-			if strings.HasPrefix(o.What, "step") {
-				named = o.What
-			}
+		_, err := decodeFile("own.yaml", []byte(plan))
+		if want == "" {
+			assert.NoError(t, err, plan)
+		} else {
+			assert.ErrorContains(t, err, want, plan)
 		}
-		assert.Equal(t, want, named, plan)
 	}
 }
 

@@ -143,7 +143,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		}
 		wrong := s.writtenProblems(given)
 		if len(wrong) == 0 && err == nil {
-			wrong = s.sizeProblems()
+			wrong = append(s.sizeProblems(), s.idleUndo()...)
 		}
 		for _, p := range wrong {
 			if !refused(p.cause()) {

@@ -90,9 +90,9 @@ func (p Plan) undoneTwice() iter.Seq2[int, int] {
 	}
 }
 
-// idleUndo names the first step of a user's plan that only undoes, although no earlier step is of a kind that it
-// undoes. Users have stored such files, so they cannot be refused.
-func (s Scenario) idleUndo() []run.Omission {
+// idleUndo refuses the first step of a user's plan that only undoes, although no earlier step is of a kind that it
+// undoes. Its run could never pass.
+func (s Scenario) idleUndo() []problem {
 	if s.IsBuiltIn() || s.IsReproducer() {
 		return nil
 	}
@@ -100,16 +100,16 @@ func (s Scenario) idleUndo() []run.Omission {
 	for i, step := range plan {
 		f := step.Fault
 		isUndone := func(earlier Step) bool { return f.takesBack(earlier.Fault) || f.bootsAfterExit(earlier.Fault) }
-		if !undoesOnly(f.Kind) || slices.ContainsFunc(plan[:i], isUndone) {
+		if !undoesOnly(f.Kind) || f.Optional || slices.ContainsFunc(plan[:i], isUndone) {
 			continue
 		}
-		why := "put the fault before it"
+		remedy := "put the fault before it"
 		if fault := usualFault(f.Kind); fault != "" {
-			why = fmt.Sprintf("write the fault instead, as in {kind: %s, for: 10s}, which ends with a %s",
+			remedy = fmt.Sprintf("write the fault instead, as in {kind: %s, for: 10s}, which ends with a %s",
 				fault, f.Kind)
 		}
-		what := fmt.Sprintf("step %d, whose %s has nothing to undo", i+1, f.Kind)
-		return []run.Omission{{Kind: run.NotChecked, What: what, Why: why}}
+		err := fmt.Errorf("step %d: %s has nothing to undo; %s", i+1, f.Kind, remedy)
+		return []problem{{fmt.Sprintf("plan[%d].fault.kind", i), err}}
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 
 // Advice is what a user can do about an undecided verdict. The zero value is no advice.
 type Advice struct {
-	// suspicion says how the system under test, rather than the scenario, may be to blame.
+	// suspicion says what has caused the verdict, or may have.
 	suspicion string
 	// instruction is a remedy that cannot be given as edits. If there are Edits too, they are the alternative.
 	instruction string
@@ -74,6 +74,8 @@ type Adviser struct {
 	Recovers bool
 	// Obstacle is the first fault that is never undone and keeps the property from being judged, or nil.
 	Obstacle *run.Injection
+	// Step is the step of the plan that was skipped or had no effect, if that is the Cause.
+	Step *run.Injection
 	// Invoked and Succeeded count the operations of each kind; the empty kind has the total. Needed is how many of the
 	// kind that Subject names must succeed.
 	Invoked, Succeeded map[facts.Kind]int
@@ -84,7 +86,7 @@ type Adviser struct {
 
 // Advise returns the advice of the first precondition that the scenario does not meet.
 func (a Adviser) Advise() Advice {
-	if a.judgesApplications() {
+	if a.judgesApplications() && a.Step == nil {
 		return a.onApplications()
 	}
 	return a.first(slices.Concat(byCause[a.Cause], preconditions[a.Property], []precondition{nodesAnswer})...)
@@ -110,8 +112,8 @@ var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseNoMajority:      {faultsEnd},
 	verdict.CauseLoadStopped:     {loadOutlastsRecovery, hasLastRollCall},
 	verdict.CauseTooManyOrders:   {searchable},
-	verdict.CauseFaultSkipped:    {faultsInjected},
-	verdict.CauseFaultIdle:       {faultsHaveEffect},
+	verdict.CauseFaultSkipped:    {stepTakesEffect},
+	verdict.CauseFaultIdle:       {stepTakesEffect},
 	verdict.CauseFaultUnmet:      {hasOperations, callsMeetFaults},
 	verdict.CauseConditionMissed: {conditionsOccur},
 }

@@ -19,8 +19,6 @@ func (a Adviser) judgesApplications() bool {
 // the run continues until the applications have recovered.
 func (a Adviser) onApplications() Advice {
 	switch a.Cause {
-	case verdict.CauseFaultSkipped:
-		return faultsInjected(a)
 	case verdict.CauseFaultRemains:
 		return a.undoing(func(s run.Injection) bool { return !s.Kind.NeedsBoot() }, a.stopsNode)
 	case verdict.CauseTooShort:

@@ -12,39 +12,80 @@ import (
 	"muster/model/run"
 )
 
-func faultsInjected(a Adviser) Advice {
-	if slices.ContainsFunc(a.Plan.Injections, facts.Unsupported) {
+// stepTakesEffect says why a step was skipped or had no effect, and how to change it. A run needs one fault with an
+// effect, so a step can be optional only beside such a fault.
+func stepTakesEffect(a Adviser) Advice {
+	if a.Step == nil {
+		return Advice{}
+	}
+	s, commands := *a.Step, a.Run.Options[run.OptionCommands]
+	effective, _ := facts.FaultsByEffect(a.Plan)
+	optional := unless(len(effective) == 0, Edit{Step: s.Kind, Field: "optional", Value: "true"}).Edits
+	hider := slices.IndexFunc(effective, func(other run.Injection) bool { return hides(other, s) })
+	switch {
+	case facts.Unsupported(s):
 		return Advice{instruction: "use a stage and a system that support the fault, or remove it from plan"}
+	case s.Refuted:
+		return Advice{instruction: "correct the commands or the nodes' names in " + commands}
+	case s.FallsShort() && s.Assumed:
+		return Advice{instruction: "check the commands in " + commands + " and let the fault last longer; if " +
+			"muster cannot see its kind (docs/reference/properties.md), run it without --target"}
+	case s.FallsShort():
+		return Advice{instruction: "make the commands in " + commands + " hold the fault until its undo, also " +
+			"against a supervisor"}
+	case hider >= 0:
+		return Advice{
+			suspicion:   fmt.Sprintf("%q was in force, and hid it", effective[hider].Text),
+			instruction: "move one of the two steps of plan", Edits: optional,
+		}
+	case s.Skipped != "":
+		return Advice{instruction: "give that step of plan another time or target", Edits: optional}
+	case s.Partial():
+		field, traffic := limitOf(s)
+		return Advice{
+			suspicion: fmt.Sprintf("it cuts only %s, and those links carried none", traffic),
+			Edits:     []Edit{{Step: s.Kind, Field: field}},
+		}
 	}
 	return Advice{
-		suspicion:   "either the nodes failed to reach the state that the step needs, or the step does not fit the run",
-		instruction: "fix the nodes, or change that step's at or roles in plan",
+		suspicion:   "its machines did nothing meanwhile that it disturbs",
+		instruction: "let that step of plan last longer or hit other machines", Edits: optional,
 	}
 }
 
-func faultsHaveEffect(a Adviser) Advice {
-	commands := a.Run.Options[run.OptionCommands]
-	switch at := slices.IndexFunc(a.Plan.Injections, run.Injection.FallsShort); {
-	case at < 0:
-	case a.Plan.Injections[at].Refuted:
-		return Advice{instruction: "correct the commands or the nodes' names in " + commands}
-	case a.Plan.Injections[at].Assumed:
-		return Advice{instruction: "check the commands in " + commands + " and let the fault last longer; if " +
-			"muster cannot see its kind (docs/reference/properties.md), run it without --target"}
-	default:
-		return Advice{instruction: "make the commands in " + commands + " hold the fault until its undo, also " +
-			"against a supervisor"}
+// limitOf returns the field that limits a partial cut, and the traffic that it limits it to.
+func limitOf(s run.Injection) (field, traffic string) {
+	switch {
+	case s.UDP:
+		return "udp", "datagrams"
+	case s.Port != 0:
+		return "port", fmt.Sprint("the packets of port ", s.Port)
 	}
-	return Advice{
-		suspicion:   "either the nodes failed to do what the fault would disturb, or the step misses it",
-		instruction: "fix the nodes, or let that step of plan last longer or hit other machines",
+	return "half_open", "the connections that the first side has opened"
+}
+
+// hides reports whether a fault left a step nothing to disturb: it was in force when the step began, and had stopped
+// all its machines, or had cut all its links.
+func hides(fault, s run.Injection) bool {
+	if inForce := facts.InForce(fault); s.At < inForce.From || s.At >= inForce.To {
+		return false
 	}
+	isRunning := func(machine string) bool { return !fault.Kind.Stops() || !slices.Contains(fault.Machines, machine) }
+	for from, receivers := range s.Links {
+		for _, to := range receivers {
+			isCut := fault.Kind.Cuts() && !fault.Partial() && slices.Contains(fault.Links[from], to)
+			if !isCut && isRunning(from) && isRunning(to) {
+				return false
+			}
+		}
+	}
+	return len(s.Links) > 0 || len(s.Machines) > 0 && !slices.ContainsFunc(s.Machines, isRunning)
 }
 
 func conditionsOccur(a Adviser) Advice {
 	return Advice{
-		suspicion:   "either the nodes failed to react to the faults, or no fault provokes the condition",
-		instruction: "fix the nodes, or add such a fault to plan",
+		suspicion:   "no fault of this run provoked it",
+		instruction: "add such a fault to plan",
 		Edits:       []Edit{{Field: "sometimes." + a.Subject}},
 	}
 }
@@ -100,7 +141,7 @@ func hasTraffic(a Adviser) Advice {
 		return Advice{
 			suspicion: fmt.Sprintf("%d were invoked, so either the nodes failed to serve them, or the faults left "+
 				"too little time", invoked[kind]),
-			instruction: "fix the nodes, or shorten the faults of plan",
+			instruction: "shorten the faults of plan",
 		}
 	case kind == facts.Heartbeat && succeeded[kind] == 0:
 		return outlastsHeartbeats(a)

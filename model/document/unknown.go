@@ -42,7 +42,9 @@ func (d *Document) corrected(object *value, fields []field, path string) []membe
 func (d *Document) hint(object *value, fields []field, path string, m member) (hint, meant string) {
 	var keys []string
 	for _, f := range fields {
-		keys = append(keys, f.keys[0])
+		if f.tag.Get("internal") == "" { // the manual does not have the others
+			keys = append(keys, f.keys[0])
+		}
 	}
 	key := shortened(m.key, 100)
 	switch advice := spelling.Advice(key, keys); {

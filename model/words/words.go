@@ -59,5 +59,10 @@ func SortedNames(names []string) []string {
 // Tenths formats a time for a story: "15.4 s".
 func Tenths(t time.Duration) string { return fmt.Sprintf("%.1f s", t.Seconds()) }
 
-// Bound formats a limit without trailing zeros: "15 s", "2.5 s".
-func Bound(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s" }
+// Bound formats a limit without trailing zeros: "15 s", "2.5 s". From a second on, it rounds to milliseconds.
+func Bound(d time.Duration) string {
+	if d.Abs() >= time.Second {
+		d = d.Round(time.Millisecond)
+	}
+	return strconv.FormatFloat(float64(d)/1e9, 'f', -1, 64) + " s" // d.Seconds() rounds twice: 14.524000000000001
+}

@@ -47,6 +47,17 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 	return idle
 }
 
+// IdleStep returns the step that a verdict with CauseFaultSkipped or CauseFaultIdle is about, or nil.
+func IdleStep(in history.Input, cause verdict.Cause) *run.Injection {
+	_, idle := facts.FaultsByEffect(in.Plan)
+	for _, s := range append(idleSteps(in), idle...) {
+		if noEffect(s).cause == cause {
+			return &s
+		}
+	}
+	return nil
+}
+
 // optional reports whether the scenario marks the step with an index as optional.
 func optional(in history.Input, step int) bool {
 	if in.Plan.IsVerified {
@@ -175,8 +186,7 @@ func WithSkipped(plan run.Plan, v verdict.Verdict) verdict.Verdict {
 	switch {
 	case v.Outcome != verdict.Holds || len(skipped) == 0:
 	case len(skipped) == len(effective)+len(idle):
-		v = conclude.Undecided(v, verdict.CauseFaultSkipped, "%s; without any fault, %s", noEffect(first).Text,
-			v.Reason)
+		v = conclude.Undecided(v, verdict.CauseFaultSkipped, "%s", noEffect(first).Text)
 	case len(skipped) > maxNamed:
 		skipped = append(skipped[:maxNamed], words.Counted(len(skipped)-maxNamed, "other fault"))
 		fallthrough

@@ -21,8 +21,6 @@ type note struct {
 	required bool
 	// usual is the field's default in a file that is not complete.
 	usual string
-	// internal fields belong to the cases that muster draws for a store, and users do not write them.
-	internal bool
 	// values are the valid strings, and keys the valid keys of a map. pattern matches the valid strings.
 	values, keys []string
 	pattern      string
@@ -287,12 +285,7 @@ var notes = withObjectives(map[string]note{
 		"wait shows a missed wake-up, but a subscriber also notices a silent node later."},
 	"load.namespace":        {says: "Where everything is registered. The default is `public`."},
 	"load.prefix":           {says: "Starts every service's name, so that two runs on one cluster do not collide."},
-	"load.store":            {internal: true},
-	"load.store_features":   {internal: true},
-	"load.watch_for":        {internal: true},
 	"load.compact_interval": {says: "With `applications`: how often etcd's history is compacted. 0 means never."},
-	"load.padding":          {internal: true},
-	"load.direct_reads":     {internal: true},
 
 	"applications": {says: "Your own providers and consumers; see [Applications](../applications.md)."},
 	"applications.service": {says: "The name under which the providers register. On etcd, NATS and ZooKeeper it is " +

@@ -38,8 +38,8 @@ func fieldsOf(t reflect.Type, path string) (fields []field) {
 		if typ.Kind() == reflect.Pointer {
 			typ = typ.Elem()
 		}
-		if n := notes[below]; !n.internal {
-			fields = append(fields, field{below, keys[0], keys[1:], typ, f.Tag.Get("prefix"), n})
+		if f.Tag.Get("internal") == "" { // the others belong to the cases that muster draws for a store
+			fields = append(fields, field{below, keys[0], keys[1:], typ, f.Tag.Get("prefix"), notes[below]})
 		}
 	}
 	return fields

@@ -38,7 +38,6 @@ func TestFilesAreCurrent(t *testing.T) {
 
 func TestEveryFieldIsDescribedAndLimited(t *testing.T) {
 	unused := maps.Clone(notes)
-	maps.DeleteFunc(unused, func(_ string, n note) bool { return n.internal })
 	var visit func(typ reflect.Type, path string)
 	visit = func(typ reflect.Type, path string) {
 		for _, f := range fieldsOf(typ, path) {
