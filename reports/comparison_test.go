@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -91,20 +92,17 @@ func TestTheSummaryOfAPullRequestFitsOneScreen(t *testing.T) {
 	}
 	screen, rest, _ := strings.Cut(read("md"), "<details>")
 	require.LessOrEqual(t, strings.Count(screen, "\n"), 32)
-	require.Equal(t, 1, strings.Count(screen, "    muster "), "one command")
-	require.NotContains(t, screen, "`muster ")
+	require.Equal(t, 1, strings.Count(screen, "  muster "), "one command")
 	for _, want := range []string{
 		"## muster: worse, 20 regressions\n", "Some runs cannot be read.",
-		"### Regression 1: Elections take 9.5 s", "**Changed line:** `raft.go:3 in vote`",
+		"### Regression 1: Elections take 9.5 s", "    line     raft.go:3 in vote",
 		"log.go:4", "muster replay 0", "Both builds read lib.",
-		"base     |          21                                       |",
-		"changed  |                                             1    1|",
 	} {
 		require.Contains(t, screen, want)
 	}
 	require.NotContains(t, screen, "Kind 0", "a mere difference does not compete with a regression")
 	for _, want := range []string{
-		"muster replay 19", "Difference: Kind 0", "line     node.go:7-9 in start", "kind 3", "log.go:19", "A note.",
+		"muster replay 19", "Difference: Kind 0", "line     node.go:7-9 in start", "Kind 19", "log.go:19", "A note.",
 	} {
 		require.Contains(t, rest, want)
 	}
@@ -134,6 +132,16 @@ func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
 	require.Contains(t, suite.Cases[0].Failure.Text, "n2 lacked the instance")
 }
 
+func TestAComparisonCountsItsCasesOnce(t *testing.T) {
+	for _, outcome := range []regression.Outcome{regression.NoWorse, regression.Undecided, regression.Worse} {
+		c := Comparison{Report: regression.Report{
+			Outcome: outcome, Size: regression.Size{Cases: 9, BaseRuns: 8, ChangedRuns: 9},
+			Exact: regression.Exact{Identical: 8, Requests: 100},
+		}}
+		require.Equal(t, []string{"9 cases"}, regexp.MustCompile(`\d+\scases?`).FindAllString(c.shown().text(), -1))
+	}
+}
+
 func TestUndecidedAlwaysHasAReason(t *testing.T) {
 	changes := Comparison{Report: regression.Report{Outcome: regression.Undecided, Size: regression.Size{Cases: 1}}}
 	require.Equal(t, "undecided, the builds have no measure in common", changes.shown().Headline)
@@ -161,7 +169,7 @@ func TestAChangeThatCannotBeMeasuredIsNotTheSame(t *testing.T) {
 		"a deletion":      {regression.Exact{Unmeasured: 3}, unknown, "not tested"},
 		"without sources": {regression.Exact{Unlocated: true}, unknown, "not tested"},
 		"with an effect":  {regression.Exact{Unmeasured: 3, Unequal: 1}, "no worse", "no worse"},
-		"only comments":   {regression.Exact{}, "the same: no client saw a difference in 8 cases", "the same"},
+		"only comments":   {regression.Exact{}, "the same: no client saw a difference", "the same"},
 	} {
 		c.exact.Identical = 8
 		changes := Comparison{Report: regression.Report{Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}}}

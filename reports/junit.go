@@ -57,8 +57,12 @@ type (
 	}
 )
 
-// longestMessage limits the message of a result, which CI systems show in one line. Its text has the rest.
-const longestMessage = 160
+// failure returns the result of a case that has not passed. CI systems show its message in one line, so that is
+// shortened. Its text has the rest.
+func failure(message, kind, text string) *junitResult {
+	const longestMessage = 160
+	return &junitResult{Message: words.Elided(message, longestMessage), Type: kind, Text: text}
+}
 
 // anyProperty names the test case of runs that checked no property.
 const anyProperty = "any property"
@@ -151,28 +155,28 @@ func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 		one.Output += "defects: " + defects + "\n"
 	}
 	if o := v.Objective; o != nil {
-		one.Output += fmt.Sprintf("limit: %v\nunit: %s\n", o.Limit, o.Unit)
+		one.Output += fmt.Sprintf("limit: %s\nunit: %s\n", junitNumber(o.Limit), o.Unit)
 		if o.Measured != nil && o.Measured.NeverRecovered {
 			one.Output += fmt.Sprintf("measured: %s\n", o.Measured)
 		} else if o.Measured != nil {
-			one.Output += fmt.Sprintf("measured: %v\n", o.Measured.Value)
+			one.Output += fmt.Sprintf("measured: %s\n", junitNumber(o.Measured.Value))
 		}
 	}
-	message := words.Elided(v.WordAndExpected()+": "+v.Reason, longestMessage)
+	message := v.WordAndExpected() + ": " + v.Reason
 	if len(v.Incidents) > 0 {
-		message = words.Elided(fmt.Sprintf("%s: %s", v.Incidents[0].Kind, v.Incidents[0].Harm()), longestMessage)
+		message = fmt.Sprintf("%s: %s", v.Incidents[0].Kind, v.Incidents[0].Harm())
 	}
 	switch {
 	case v.Outcome == verdict.Undecided && v.Expected == "":
-		one.Skipped = &junitResult{Message: message, Text: v.Reason}
+		one.Skipped = failure(message, "", v.Reason)
 	case v.Known:
 		text := r.briefOf(v).String()
-		one.Skipped = &junitResult{Message: words.Elided(text, longestMessage), Text: text}
+		one.Skipped = failure(text, "", text)
 	case v.AsExpected():
 	case v.Outcome == verdict.Undecided:
-		one.Error = &junitResult{Message: message, Type: "undecided", Text: explain(r, v)}
+		one.Error = failure(message, "undecided", explain(r, v))
 	default:
-		one.Failure = &junitResult{Message: message, Type: v.Word(), Text: explain(r, v)}
+		one.Failure = failure(message, v.Word(), explain(r, v))
 	}
 	s.Cases = append(s.Cases, one)
 }
@@ -186,6 +190,11 @@ func explain(r Result, v verdict.Verdict) string {
 		}
 	}
 	return text
+}
+
+// junitNumber formats a figure for programs, with at most three decimals and no exponent.
+func junitNumber(value float64) string {
+	return strconv.FormatFloat(math.Round(value*1e3)/1e3, 'f', -1, 64)
 }
 
 func junitTime(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'f', 3, 64) }

@@ -9,78 +9,112 @@ import (
 
 	"muster/model/markdown"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports/brief"
 )
 
-// WriteMarkdown writes the summary of runs for a CI job: each scenario's table of paths and sides, and a row with the
-// result and the replay command of each run, unexpected ones first. If the scenarios are many, the rows come first.
-// linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them. What does not
-// fit into a job summary is left out.
-func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
-	var good, bad, tables []string
-	for _, g := range groups(results) {
-		if text := g.table().Markdown(cell); text != "" {
-			tables = append(tables, fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), text))
+// maxSummaryItems limits the rows of a summary for CI, and its notes, so that it fits on two screens.
+const maxSummaryItems = 20
+
+// summary returns the beginning of a summary for CI: a heading, a table and notes. Both are sorted, the worst first.
+// It says how many rows and notes it leaves out. rowNoun says what a row is.
+func summary(heading, header string, rows []string, rowNoun string, notes []string) string {
+	leftOut := func(n int, noun string) string {
+		if n <= maxSummaryItems {
+			return ""
 		}
+		return fmt.Sprintf("**Left out: %s.** %s has all.\n\n", words.Counted(n-maxSummaryItems, "more "+noun),
+			codeSpan(IndexFile))
+	}
+	text := "## " + heading + "\n\n"
+	if len(rows) > 0 {
+		text += header + strings.Join(rows[:min(len(rows), maxSummaryItems)], "") + "\n" + leftOut(len(rows), rowNoun)
+	}
+	return text + markdownList(notes[:min(len(notes), maxSummaryItems)]) + leftOut(len(notes), "note")
+}
+
+// WriteMarkdown writes the summary of runs for a CI job. It has a row with the result and the replay command of each
+// run that needs attention, failures first, and then what the runs left out. A few scenarios also get rows for the
+// runs that passed, and their tables of paths and sides. Of many, it names those that passed.
+//
+// linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them.
+func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
+	var failed, doubtful, good, passed []string
+	all, end := groups(results), ""
+	common := takeCommonNodes(all)
+	for _, g := range all {
+		notable := len(failed) + len(doubtful)
 		for _, r := range g.results {
 			page, err := relative(out, r.Folder.Path(run.ReportFile))
 			if err != nil {
 				return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)
 			}
-			row := r.markdownRow(g.title(), page, linked)
-			if r.failed() {
-				bad = append(bad, row)
+			name := fmt.Sprintf("%s, seed %s", cell(g.title()), r.Seed())
+			if linked != "" {
+				path := (&url.URL{Path: page}).EscapedPath()
+				name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), path)
 			} else {
-				good = append(good, row)
+				name += "<br>" + codeCell(page)
+			}
+			row := func(sign string, happened ...string) string {
+				return markdown.Row(sign, name, cells(happened), codeCell(portable(r.Run.Replay)))
+			}
+			switch happened := r.unexpectedTexts(); {
+			case r.failed():
+				failed = append(failed, row("❌", happened...))
+			case len(happened) > 0:
+				doubtful = append(doubtful, row("⚠️", happened...))
+			case r.Unchecked():
+				doubtful = append(doubtful, row("⚠️", nothingChecked))
+			case len(all) <= maxDescribedRuns:
+				good = append(good, row("✅", r.holding()))
 			}
 		}
+		if len(all) <= maxDescribedRuns {
+			if text := g.table().Markdown(cell); text != "" {
+				end += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), text)
+			}
+		} else if notable == len(failed)+len(doubtful) {
+			passed = append(passed, cell(g.title()))
+		}
+	}
+	if len(passed) > 0 {
+		end = "✅ Passed: " + strings.Join(passed, ", ") + ".\n\n"
 	}
 	omitted, err := overviewOmissions(results)
 	if err != nil {
 		return err
 	}
-	headline, _ := countRuns(results).headline()
-	notes := slices.Concat(lostOverrideLines(results), phaseNotes(results), omitted.lines(),
-		knownOf(results...).Lines())
+	var notes []string
 	for _, note := range caveats(results...) {
 		notes = append(notes, note.String())
 	}
-	rows := fmt.Sprintf("%s%s%s\n", markdownList(notes),
-		markdown.Header("", "run", "what happened", "replay"), strings.Join(slices.Concat(bad, good), ""))
-	parts := append(tables, rows)
-	if len(tables) > maxDescribedRuns {
-		parts = append([]string{rows}, tables...)
-	}
-	text := fmt.Sprintf("## muster: %s\n\n%s", headline, strings.Join(parts, ""))
-	_, err = io.WriteString(w, bounded(text, codeSpan(IndexFile)+" lists all runs."))
+	notes = slices.Concat(notes, lostOverrideLines(results), phaseNotes(results), knownOf(results...).Lines(),
+		omitted.lines())
+	headline, _ := countRuns(results).headline()
+	text := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
+		slices.Concat(failed, doubtful, good), "run", notes)
+	_, err = io.WriteString(w, bounded(text+end, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
 
-// markdownRow returns a run's row in the table of WriteMarkdown.
-func (r Result) markdownRow(title, page, linked string) string {
-	sign, happened := "✅", r.unexpectedTexts()
-	if r.failed() {
-		sign = "❌"
-	} else if len(happened) > 0 {
-		sign = "⚠️"
-	} else if r.Unchecked() {
-		sign, happened = "⚠️", []string{nothingChecked}
-	} else {
-		happened = []string{r.holding()}
+// takeCommonNodes removes the nodes from the titles of many groups that all have the same, and returns them.
+func takeCommonNodes(all []group) (common string) {
+	isOther := func(g group) bool { return g.nodes == "" || g.nodes != all[0].nodes }
+	if len(all) <= maxDescribedRuns || slices.ContainsFunc(all, isOther) {
+		return ""
 	}
-	name := fmt.Sprintf("%s, seed %s", cell(title), r.Seed())
-	if linked != "" {
-		name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), (&url.URL{Path: page}).EscapedPath())
-	} else {
-		name += "<br>" + codeCell(page)
+	common = " [" + all[0].nodes + "]"
+	for i := range all {
+		all[i].nodes = ""
 	}
-	return markdown.Row(sign, name, cells(happened), codeCell(portable(r.Run.Replay)))
+	return common
 }
 
 // unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.
 func (r Result) unexpectedTexts() []string {
 	if !r.Judged && r.Run.Interrupted == "" {
-		return []string{"not checked"}
+		return []string{string(run.NotChecked)}
 	}
 	texts := r.brief().Texts()
 	for _, note := range brief.Of(r.Run, r.Verdicts).Notes {

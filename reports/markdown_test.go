@@ -3,7 +3,6 @@ package reports
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -29,10 +28,9 @@ func TestMarkdown(t *testing.T) {
 		require.NoError(t, WriteMarkdown(&text, results, out, c.linked))
 		lines := strings.Split(text.String(), "\n")
 		require.Equal(t, "## muster: 2 of 3 runs not as expected", lines[0])
-		require.Equal(t, "### calm", lines[2])
-		lines = lines[slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "- ") }):]
-		require.Regexp(t, `^- not injected: .* \(this stage cannot cut one way\)$`, lines[0])
-		lines = lines[slices.Index(lines, "|---|---|---|---|"):]
+		require.Contains(t, lines, "### calm")
+		require.Regexp(t, `(?m)^- not injected: .* \(this stage cannot cut one way\)$`, text.String())
+		lines = lines[3:]
 		rows := lines[1:4] // what failed comes first
 		require.Contains(t, rows[0], "| ❌ | ")
 		require.Contains(t, rows[0], "ended early: n1 could not bind \\| its port.<br>undecided: "+
@@ -67,7 +65,33 @@ func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
 	require.Contains(t, first, `panic in (\*Raft): !\[\](http\://a.test) xxx`)
 	require.Contains(t, first, "| `` muster simulate 'a`b\\|<c>.json' `` |")
 	shown := strings.Count(text.String(), "| ✅ |") + 1
-	require.Contains(t, text.String(), fmt.Sprintf("|\n\n**%d more lines are left out**", runs-shown))
+	require.Contains(t, text.String(), fmt.Sprintf("|\n\n**Left out: %d more runs.**", runs-shown))
+}
+
+func TestTheSummaryOfACatalogFitsOnTwoScreens(t *testing.T) {
+	out := t.TempDir()
+	written, err := ReadResults(writeFolders(t, out, asExpected(7), newFixture(12)))
+	require.NoError(t, err)
+	for failing, leftOut := range map[int]string{0: "", 1: "", 50: "**Left out: 30 more runs.**"} {
+		var results []Result
+		for i := range 90 {
+			r := written[0]
+			if i >= 90-failing {
+				r = written[1]
+			}
+			r.Run.Scenario = fmt.Sprintf("scenario-%02d", i)
+			r.Omitted = []run.Omission{{Kind: run.NotApplied, What: "a field", Why: fmt.Sprint("reason ", i)}}
+			results = append(results, r)
+		}
+		var text strings.Builder
+		require.NoError(t, WriteMarkdown(&text, results, out, ""))
+		lines := strings.Split(text.String(), "\n")
+		require.LessOrEqual(t, len(lines), 60)
+		require.Equal(t, failing > 0, strings.HasPrefix(lines[4], "| ❌ | "), "failures come first")
+		require.Contains(t, text.String(), leftOut)
+		require.Regexp(t, `\*\*Left out: \d+ more notes\.\*\*`, text.String())
+		require.Contains(t, text.String(), fmt.Sprintf(", scenario-%02d.\n", 89-failing), "the last that has passed")
+	}
 }
 
 func TestBoundedClosesItsSection(t *testing.T) {

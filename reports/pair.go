@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"muster/checker/regression"
+	"muster/checker/signature"
 	"muster/checker/verdict"
-	"muster/model"
 	"muster/model/difference"
 	"muster/model/run"
 	"muster/model/words"
@@ -24,15 +24,12 @@ type Pair struct {
 	SameTrace bool
 	// BaseFolder and Folder hold the runs. They are empty if only traces are compared.
 	BaseFolder, Folder run.Folder
-	// Tables have the inputs and results that differ.
-	Tables []opening.Table
+	// tables have the inputs and results that differ.
+	tables []section
 }
 
-// Limits on the characters and on the instance names in a table cell.
-const (
-	longestPairCell = 240
-	maxNamed        = 4
-)
+// longestPairCell limits the characters of a table cell.
+const longestPairCell = 240
 
 // AddRuns completes c.Pair with two runs: what was changed, where their behaviour diverged, and how they ended.
 func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder) error {
@@ -55,48 +52,10 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 	if c.Pair.SameTrace && c.Outcome == regression.Undecided && len(c.Suspicions) == 0 {
 		c.Outcome = regression.NoWorse
 	}
-	was, is := base.lastLists(), changed.lastLists()
-	c.Pair.addTable("What was changed", base.inputs(), changed.inputs())
-	c.Pair.addTable("Verdicts", base.outcomes(), changed.outcomes())
-	c.Pair.addTable("Figures", base.keyFigures(), changed.keyFigures())
-	c.Pair.addTable("Listed at the end in only one run", listedOnly(was, is), listedOnly(is, was))
-	c.Pair.addTable("How often nodes logged an event", base.eventCounts(), changed.eventCounts())
-	c.addViolations(base, changed)
+	c.Pair.addTable("What was changed:", base.inputs(), changed.inputs())
+	c.Pair.addTable("Verdicts:", base.outcomes(), changed.outcomes())
+	c.Pair.addTable("What clients saw:", base.cells(), changed.cells())
 	return nil
-}
-
-// addViolations adds a note on each violation that no finding describes, once if both runs have it.
-func (c *Comparison) addViolations(base, changed *shownRun) {
-	was, is := base.violationsInWords(), changed.violationsInWords()
-	for _, property := range propertiesIn(was) {
-		where := "the base"
-		if was[property] == is[property] {
-			where = "both runs"
-			delete(is, property)
-		}
-		c.Notes = append(c.Notes, fmt.Sprintf("In %s, %s is violated: %s", where, property, was[property]))
-	}
-	for _, f := range c.Findings() {
-		if failure := f.Series[0].Failure; failure != nil {
-			delete(is, failure.Property)
-		}
-	}
-	for _, property := range propertiesIn(is) {
-		c.Notes = append(c.Notes, fmt.Sprintf("In the changed run, %s is violated: %s", property, is[property]))
-	}
-}
-
-func (s *shownRun) violationsInWords() map[verdict.Property]string {
-	all := map[verdict.Property]string{}
-	for _, v := range s.violated() {
-		v.Expected = verdict.Holds // even an expected violation is described
-		b := s.briefOf(v)
-		all[v.Property] = fmt.Sprintf("%s. %s", v.Reason, b)
-		if len(v.Incidents) == 0 { // its one item has the reason
-			all[v.Property] = b.Items[0].Text
-		}
-	}
-	return all
 }
 
 // clipped collapses white space and truncates two texts. Long ones lose their common beginning.
@@ -108,7 +67,7 @@ func clipped(base, changed string) (_, _ string) {
 
 // addTable adds a table of the entries that differ, if there are any.
 func (p *Pair) addTable(caption string, base, changed map[string]string) {
-	t := opening.Table{Captions: []string{caption}, Head: []string{"base", "changed"}}
+	t := opening.Table{Head: []string{"base", "changed"}}
 	all := maps.Clone(base)
 	maps.Copy(all, changed)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -120,7 +79,7 @@ func (p *Pair) addTable(caption string, base, changed map[string]string) {
 		}
 	}
 	if len(t.Rows) > 0 {
-		p.Tables = append(p.Tables, t)
+		p.tables = append(p.tables, section{Lead: caption, Table: t})
 	}
 }
 
@@ -145,75 +104,24 @@ func (s *shownRun) inputs() map[string]string {
 	return all
 }
 
+// outcomes returns each verdict in a word. A violation also says what clients suffered.
 func (s *shownRun) outcomes() map[string]string {
 	all := map[string]string{}
 	for _, v := range s.Verdicts {
-		all[string(v.Property)] = string(v.Outcome)
+		all[v.Property.Described()] = v.Word()
+		if v.Outcome == verdict.Violated {
+			_, evidence := signature.FirstEvidence(s.Run, v)
+			all[v.Property.Described()] += ": " + evidence
+		}
 	}
 	return all
 }
 
-func (s *shownRun) keyFigures() map[string]string {
+// cells returns the cells of the run's table, by their names.
+func (s *shownRun) cells() map[string]string {
 	all := map[string]string{}
-	for _, figure := range keyFigures(s.Figures) {
-		all[figure.Name] = figure.Value
+	for _, c := range namedCells(s.Result) {
+		all[c.name] = c.Text
 	}
 	return all
-}
-
-func (s *shownRun) eventCounts() map[string]string {
-	counts, texts := map[string]int{}, map[string]string{}
-	for _, e := range s.events {
-		if notable(e.Name) {
-			counts[e.Name]++
-			texts[e.Name] = fmt.Sprint(counts[e.Name])
-		}
-	}
-	return texts
-}
-
-// lastLists returns the items in each node's last whole list of each service or store.
-func (s *shownRun) lastLists() map[string][]string {
-	last := map[string]*model.Record{}
-	for _, o := range s.measured() {
-		isList := slices.Contains([]model.Call{model.Observe, model.Range, model.Consume}, o.Invoked.Call)
-		if isList && o.Completed.Phase == model.OK {
-			last[targetOf(o)] = &o.Completed
-		}
-	}
-	items := map[string][]string{}
-	for where, answer := range last {
-		for _, i := range answer.Instances {
-			items[where] = append(items[where], i.Address())
-		}
-		if answer.Data != nil {
-			for _, e := range answer.Data.Entries {
-				items[where] = append(items[where], e.Key+"="+e.Value)
-			}
-		}
-	}
-	return items
-}
-
-// targetOf names the service or store of an operation, and its node: "orders at n1".
-func targetOf(o *model.Operation) string {
-	name := o.Invoked.Service.Name
-	if o.Invoked.Data != nil {
-		name = cmp.Or(o.Invoked.Data.Store, "store")
-	}
-	return name + " at " + cmp.Or(o.Completed.Node, o.Invoked.Node, "any node")
-}
-
-// listedOnly returns, for each list in some, the items that the same list in others lacks.
-func listedOnly(some, others map[string][]string) map[string]string {
-	only := map[string]string{}
-	for where, items := range some {
-		isShared := func(item string) bool { return slices.Contains(others[where], item) }
-		names := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(items))), isShared)
-		if len(names) > maxNamed {
-			names = append(names[:maxNamed], fmt.Sprintf("and %d more", len(names)-maxNamed))
-		}
-		only[where] = strings.Join(names, ", ")
-	}
-	return only
 }

@@ -2,14 +2,12 @@ package reports
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/checker/regression"
-	"muster/model"
 	"muster/model/difference"
 	"muster/model/run"
 	"muster/model/words"
@@ -76,7 +74,6 @@ var respects = []struct {
 	{"faults", (*shownRun).faultActs},
 	{"leaders", (*shownRun).leaderActs},
 	{"nodes' logs", (*shownRun).logActs},
-	{"failed operations", (*shownRun).failureActs},
 }
 
 // firstDivergence returns the earliest act that differs or is missing in the other run.
@@ -150,22 +147,6 @@ func (s *shownRun) logActs() (acts []act) {
 		if notable(e.Name) && e.Name != run.EventFailpointEnabled {
 			gist := strings.TrimSpace(e.Machine + " " + e.Name + " " + cmp.Or(e.Text("state"), e.Text("instance")))
 			acts = append(acts, act{e.T, e.Machine, gist, s.attributes(e, "state", "instance")})
-		}
-	}
-	return acts
-}
-
-func (s *shownRun) failureActs() (acts []act) {
-	for _, o := range s.operations() {
-		asked, item := o.Invoked, ""
-		if asked.Instance != nil {
-			item = asked.Instance.Address()
-		} else if asked.Data != nil {
-			item = asked.Data.Key
-		}
-		if o.Completed.Phase != model.OK {
-			gist := fmt.Sprintf("%s %s %s %s: %s", asked.Client, asked.Call, item, targetOf(&o), o.Completed.Phase)
-			acts = append(acts, act{o.Completed.T, asked.Client, gist, o.Completed.Error})
 		}
 	}
 	return acts

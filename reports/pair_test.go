@@ -47,8 +47,8 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	for _, output := range []string{markdown, text.String(), string(html)} {
 		for _, want := range []string{
 			"0123456789ab", "before", "A list lacks an ephemeral instance", "at 32.002 s", "Only one run logs an event",
-			"cache.dropped", "Identical to the end, except for timing: faults; leaders; failed operations.",
-			"n3 lacked 2 instances", "192.168.1.1:9006",
+			"cache.dropped", "Identical to the end, except for timing: faults; leaders.",
+			"n3 lists 8 of 10",
 		} {
 			require.Contains(t, output, want)
 		}
@@ -56,12 +56,11 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	require.Contains(t, string(html), `href="../report.html#timeline?at=32.002000"`)
 	for _, want := range []string{
 		"| build of registry | 9f86d081884c | 0123456789ab |", "ébefore | …é", "éafter |",
-		"report.html#timeline?at=32.002000", "| converged | holds | violated |",
-		"| service-1 at n1 | 192.168.1.1:9006, 192.168.1.1:9007, 192.168.1.1:9008, 192.168.1.1:9009 | none |",
+		"report.html#timeline?at=32.002000", "agree” | holds | violated: ",
 	} {
 		require.Contains(t, markdown, want)
 	}
 	c, markdown = sideBySide(t, a, a)
 	require.Contains(t, markdown, "## muster: the same, bit for bit")
-	require.Empty(t, c.Pair.Tables)
+	require.Empty(t, c.Pair.tables)
 }

@@ -41,7 +41,6 @@ type sweptScenario struct {
 
 // sweptVerdict counts the outcomes of a property.
 type sweptVerdict struct {
-	Property                   verdict.Property
 	Expected                   verdict.Outcome
 	Holds, Violated, Undecided int
 	unexpected                 occurrences
@@ -106,7 +105,7 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 }
 
 func (s *sweptVerdict) add(r Result, v verdict.Verdict) {
-	s.Property, s.Expected = v.Property, max(s.Expected, v.Expected) // with some seeds nothing may be expected
+	s.Expected = max(s.Expected, v.Expected) // with some seeds nothing may be expected
 	switch v.Outcome {
 	case verdict.Holds:
 		s.Holds++

@@ -32,7 +32,7 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 		if h := s.times[name]; h != nil {
 			for i, value := range h.summary() {
 				suite.Properties = append(suite.Properties,
-					junitProperty{name + "." + summaryNames[i], strconv.FormatFloat(value, 'f', -1, 64)})
+					junitProperty{name + "." + summaryNames[i], junitNumber(value)})
 			}
 		}
 	}
@@ -80,7 +80,7 @@ func (s occurrences) result(runs int, what string) *junitResult {
 
 func (a acceptances) result(runs int, known run.Known) *junitResult {
 	message := fmt.Sprintf("known: %s, in %d of %s", words.ListOf(a.names), a.runs, words.Counted(runs, "run"))
-	result := &junitResult{Message: words.Elided(message, longestMessage)}
+	result := failure(message, "", "")
 	for _, f := range known.Failures {
 		if slices.Contains(a.names, f.Name) {
 			result.Text += f.Name + ": " + f.Reason + "\n"

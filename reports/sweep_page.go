@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker/verdict"
@@ -49,7 +48,6 @@ type sweepPage struct {
 
 type sweepSection struct {
 	Title, Anchor, Headline, Mood string
-	Verdicts                      []*sweptVerdict
 	Times                         []sweepTime
 }
 
@@ -86,9 +84,6 @@ func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) sweepPa
 func (s *sweptScenario) section() sweepSection {
 	one := sweepSection{Title: s.title, Anchor: anchor(s.title)}
 	one.Headline, one.Mood = s.headline()
-	for _, property := range propertiesIn(s.verdicts) {
-		one.Verdicts = append(one.Verdicts, s.verdicts[property])
-	}
 	for _, name := range sweptTimes {
 		if h := s.times[name]; h != nil {
 			row := sweepTime{Name: figureName(name), Runs: h.runs, Seed: h.seed}
@@ -129,10 +124,7 @@ func (s *Sweep) samplesOf(name string) []plots.Sample {
 	var samples []plots.Sample
 	for _, scenario := range s.sorted() {
 		if h := scenario.times[name]; h != nil {
-			values := h.quantiles(min(h.runs, 100))[1:]
-			for i := range values {
-				values[i] /= 1000
-			}
+			values := inSeconds(h.quantiles(min(h.runs, 100))[1:])
 			sample := plots.Sample{Name: scenario.title, Values: values}
 			if h.runs > len(values) {
 				sample.Name += ", percentiles"
@@ -143,32 +135,16 @@ func (s *Sweep) samplesOf(name string) []plots.Sample {
 	return samples
 }
 
-// markdown returns the page as the summary of a CI job.
+// markdown returns the summary for a CI job. Only the page has the times.
 func (p sweepPage) markdown() []byte {
-	var text strings.Builder
-	fmt.Fprintf(&text, "## muster sweep: %s\n", p.Headline)
-	if p.Progress != "" {
-		fmt.Fprintf(&text, "\n%s\n", p.Progress)
-	}
-	if len(p.Omitted) > 0 {
-		text.WriteString("\n" + markdownList(p.Omitted))
-	}
-	if len(p.Failures) > 0 {
-		text.WriteString("\n" + markdown.Header("runs:", "what went wrong", "the shortest run"))
-	}
+	var rows []string
 	for _, f := range p.Failures {
-		text.WriteString(markdown.Row(f.Runs, cell(f.Says), codeCell(f.Command)))
+		rows = append(rows, markdown.Row(f.Runs, cell(f.Says), codeCell(f.Command)))
 	}
-	for _, s := range p.Scenarios {
-		fmt.Fprintf(&text, "\n### %s: %s\n", cell(s.Title), s.Headline)
-		if len(s.Times) > 0 {
-			text.WriteString("\n" +
-				markdown.Header("time", "runs:", "min:", "median:", "90 %:", "99 %:", "max:", "seed of max:"))
-		}
-		for _, t := range s.Times {
-			row := slices.Concat([]any{t.Name, t.Runs}, markdown.Cells(t.Values), []any{t.Seed})
-			text.WriteString(markdown.Row(row...))
-		}
+	notes := p.Omitted
+	if p.Progress != "" {
+		notes = slices.Concat([]string{p.Progress}, notes)
 	}
-	return []byte(bounded(text.String(), codeSpan(IndexFile)+" has them."))
+	header := markdown.Header("runs:", "what went wrong", "the shortest run")
+	return []byte(summary("muster sweep: "+p.Headline, header, rows, "failure", notes))
 }

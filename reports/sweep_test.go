@@ -59,7 +59,7 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		{whole["junit.xml"], `tests="2" failures="1" errors="0" skipped="0"`},
 		{whole["junit.xml"], "10 of 1000 runs: expected holds; holds in 990, violated in 10, undecided in 0"},
 		{whole["summary.md"], "| 10 | durable violated: lost &lt;write> 907 | `again 907` |"},
-		{whole["summary.md"], "| 1000 | 1.00\u00a0ms | 500\u00a0ms | 900\u00a0ms | 990\u00a0ms | 1.00\u00a0s | 999 |"},
+		{whole["index.html"], "900\u00a0ms</td><td class=\"number\">990\u00a0ms"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},
 		{part["junit.xml"], `name="failover_ms.p50" value="2"`},
 		{part["junit.xml"], `name="sweep" tests="1" failures="0" errors="0" skipped="1"`},
@@ -75,9 +75,9 @@ func TestASweepShowsThreeDigits(t *testing.T) {
 		sum.Add(reports.Digest{Scenario: "calm", Judged: true, Times: map[string]float64{"election_ms": ms}})
 		out := t.TempDir()
 		require.NoError(t, sum.Write(t.Context(), out, "", nil))
-		text, err := os.ReadFile(filepath.Join(out, "summary.md"))
+		text, err := os.ReadFile(filepath.Join(out, "index.html"))
 		require.NoError(t, err)
-		require.Contains(t, string(text), strings.Repeat("| "+want+"\u00a0s ", 5))
+		require.Contains(t, string(text), strings.Repeat(`<td class="number">`+want+"\u00a0s</td>", 5))
 	}
 }
 

@@ -36,7 +36,7 @@ func TestResults(t *testing.T) {
 		code      int
 		want      string
 	}{
-		{exact.Identical, "", true, exit.OK, "Result: the same: no client saw a difference in 2 cases\n"},
+		{exact.Identical, "", true, exit.OK, "Result: the same: no client saw a difference\n"},
 		{exact.Rescheduled, "a list is short", true, exit.OK, "Result: no worse; 1 run with preemption or a slow CPU"},
 		{exact.Shifted, "", true, exit.OK, "Result: no worse\n"},
 		{exact.Doubtful, "a list is short", true, exit.OK, "Result: no worse; answers differ in 1 run, perhaps by"},

@@ -81,8 +81,8 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	for _, line := range c.known.Lines() {
 		r.Notes = append(r.Notes, words.Capitalized(line))
 	}
-	r.Notes = append(r.Notes, fmt.Sprintf("%s of %s took %v; %d came from the cache.",
-		words.Counted(c.runs, "run"), words.Counted(c.aim.cases, "case"), took.Round(time.Second), c.cached))
+	r.Notes = append(r.Notes,
+		fmt.Sprintf("The runs took %v; %d came from the cache.", took.Round(time.Second), c.cached))
 	return c.write(r, errors.Join(ended, unsaved))
 }
 
