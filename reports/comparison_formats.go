@@ -70,9 +70,9 @@ func (s shownComparison) text() string {
 }
 
 // heading returns what precedes the lead.
-func (s section) heading() string { return strings.TrimPrefix(s.Label+": ", ": ") }
+func (s passage) heading() string { return strings.TrimPrefix(s.Label+": ", ": ") }
 
-func (s section) text() string {
+func (s passage) text() string {
 	label := func(row difference.Row) string { return fmt.Sprintf("  %-7s  ", row.Label) }
 	out := hanging(s.heading(), s.Lead)
 	for _, row := range s.Story {
@@ -125,7 +125,7 @@ func (s shownComparison) markdown() string {
 }
 
 // markdown puts the code into an indented block, in which no text is markup. That must not follow a list.
-func (s section) markdown() string {
+func (s passage) markdown() string {
 	var lines, links []string
 	for _, row := range slices.Concat(s.Code, s.Commands) {
 		lines = append(lines, fmt.Sprintf("%-8s %s", row.Label, row.Text))

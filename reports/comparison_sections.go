@@ -12,8 +12,8 @@ import (
 	"muster/reports/plots"
 )
 
-// section is a part of a comparison. The terminal, Markdown and the page lay out the same sections.
-type section struct {
+// passage is a section of a comparison. The terminal, Markdown and the page lay out the same sections.
+type passage struct {
 	// Label says what it is, such as "Regression 1". It may be empty.
 	Label, Lead, Mood string
 	// Story is prose. Code and Records are never wrapped, and Commands can be copied.
@@ -32,7 +32,7 @@ type section struct {
 const maxSuspicions, maxDifferences, maxUnreached = 3, 3, 5
 
 // Sections returns the parts of the comparison, the most important first.
-func (s shownComparison) Sections() (all []section) {
+func (s shownComparison) Sections() (all []passage) {
 	for i, f := range s.findings {
 		one := s.ofFinding(f.Finding)
 		one.Label, one.Mood, one.IsFirst = "Suspected, not confirmed", "unsure", i == 0 || f.number == 1
@@ -50,26 +50,26 @@ func (s shownComparison) Sections() (all []section) {
 	if s.Pair != nil {
 		all = append(all, s.Pair.tables...)
 	} else if len(s.Changes) > 0 {
-		all = append(all, section{Lead: "All changes and failures:", Table: s.changesTable(), IsFolded: true})
+		all = append(all, passage{Lead: "All changes and failures:", Table: s.changesTable(), IsFolded: true})
 	}
 	if s.Decide != "" {
-		all = append(all, section{Lead: "To decide:", Records: strings.Split(s.Decide, "\n"), IsFirst: true})
+		all = append(all, passage{Lead: "To decide:", Records: strings.Split(s.Decide, "\n"), IsFirst: true})
 	}
 	if s.Repeat != "" {
-		all = append(all, section{
+		all = append(all, passage{
 			Lead: "To repeat the comparison:", Records: []string{s.Repeat}, IsFolded: true,
-			IsFirst: !slices.ContainsFunc(all, func(one section) bool { return one.IsFirst }),
+			IsFirst: !slices.ContainsFunc(all, func(one passage) bool { return one.IsFirst }),
 		})
 	}
 	for _, f := range s.Others {
-		all = append(all, section{Lead: f.Sentence(), Records: []string{f.Replay}})
+		all = append(all, passage{Lead: f.Sentence(), Records: []string{f.Replay}})
 	}
 	if n := len(s.Unreached); n > 0 {
 		lead := "No run reached the changed lines in " + words.Counted(n, "place") + ":"
-		all = append(all, section{Lead: lead, Records: s.Unreached[:min(n, maxUnreached)], IsFirst: true})
+		all = append(all, passage{Lead: lead, Records: s.Unreached[:min(n, maxUnreached)], IsFirst: true})
 	}
 	if len(s.Unreached) > maxUnreached {
-		all = append(all, section{Lead: "The other such places:", Records: s.Unreached[maxUnreached:], IsFolded: true})
+		all = append(all, passage{Lead: "The other such places:", Records: s.Unreached[maxUnreached:], IsFolded: true})
 	}
 	return all
 }
@@ -86,7 +86,7 @@ func rowsOf(labelsAndTexts ...string) (rows []difference.Row) {
 
 // ofFinding describes a regression or a suspicion: its case, what its clients suffered before and after the change,
 // and the changed lines that may be at fault.
-func (s shownComparison) ofFinding(f regression.Finding) section {
+func (s shownComparison) ofFinding(f regression.Finding) passage {
 	harm, place, example := readBeforeAndAfter(f), f.Case, ""
 	if f.Replay != "" {
 		place += fmt.Sprint(", seed ", f.Seed)
@@ -97,7 +97,7 @@ func (s shownComparison) ofFinding(f regression.Finding) section {
 	if harm.After == "" {
 		example = words.Elided(f.Evidence, 200)
 	}
-	return section{
+	return passage{
 		Lead: f.Lead(), Table: harm.Table, series: f.Series,
 		Story: rowsOf("typical", f.Rest(), "case", sentences(place+".", harm.Faults), "before", harm.Before,
 			"after", harm.After, "example", example),
@@ -106,12 +106,12 @@ func (s shownComparison) ofFinding(f regression.Finding) section {
 	}
 }
 
-func (s shownComparison) ofDifference(d regression.Difference) section {
+func (s shownComparison) ofDifference(d regression.Difference) passage {
 	place := ", " + d.Where + "."
 	if d.Runs > 1 {
 		place = fmt.Sprintf(", in %d runs. The simplest example is %s.", d.Runs, d.Where)
 	}
-	one := section{
+	one := passage{
 		Label: "Difference", Mood: "quiet", Lead: words.Capitalized(d.Kind) + place, Code: d.Rows(), Records: d.Records,
 		Commands: rowsOf("repeat", d.Repeat),
 	}
@@ -133,7 +133,7 @@ func (c Comparison) changesTable() opening.Table {
 }
 
 // Pictures plots the runs of a finding on both builds.
-func (s section) Pictures() (all []plots.Picture) {
+func (s passage) Pictures() (all []plots.Picture) {
 	for _, series := range s.series {
 		title := strings.ReplaceAll(series.Subject(), " …", "\u00a0…")
 		base, changed := series.Base, series.Changed

@@ -25,7 +25,7 @@ type Pair struct {
 	// BaseFolder and Folder hold the runs. They are empty if only traces are compared.
 	BaseFolder, Folder run.Folder
 	// tables have the inputs and results that differ.
-	tables []section
+	tables []passage
 }
 
 // longestPairCell limits the characters of a table cell.
@@ -79,7 +79,7 @@ func (p *Pair) addTable(caption string, base, changed map[string]string) {
 		}
 	}
 	if len(t.Rows) > 0 {
-		p.tables = append(p.tables, section{Lead: caption, Table: t})
+		p.tables = append(p.tables, passage{Lead: caption, Table: t})
 	}
 }
 
