@@ -31,7 +31,7 @@ type Input struct {
 	Sometimes []history.Condition
 	// Objectives are judged besides the expected properties.
 	Objectives measure.Objectives
-	// Folder receives pictures of violations. If it is empty, none are drawn.
+	// Folder is where the input was read. No checker uses it.
 	Folder run.Folder
 }
 
@@ -39,7 +39,7 @@ type Input struct {
 func (in Input) indexed() history.Input {
 	indexed := history.Input{
 		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays, Bounds: in.Bounds,
-		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Folder: in.Folder, Logs: in.Logs,
+		Assertions: in.Assertions, DataLoss: in.DataLoss, Sometimes: in.Sometimes, Logs: in.Logs,
 	}.Indexed()
 	indexed.Plan = exercise.Verified(indexed)
 	reach.Of(indexed) // marks the gaps in the views before a checker copies them

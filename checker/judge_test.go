@@ -177,7 +177,6 @@ func TestJudgeFolder(t *testing.T) {
 	}
 	require.Equal(t, "leader-changed did not occur: 0 nodes logged becoming leader", verdicts[2].Reason,
 		"bounds, conditions and events come from the folder")
-	require.FileExists(t, folder.Path(verdicts[1].Evidence[0].File))
 
 	read, err := ReadVerdicts(folder)
 	require.NoError(t, err)

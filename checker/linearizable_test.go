@@ -2,15 +2,12 @@ package checker
 
 import (
 	"context"
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	. "muster/checker/verdict"
 	"muster/model"
-	"muster/model/run"
 )
 
 // In the diagrams w1 registers version 1 of an instance, d deregisters it, r1 is a list that shows version 1, r- one
@@ -150,39 +147,12 @@ func TestStalestListIsReported(t *testing.T) {
 	for i := range 10 {
 		s.reads("c2", "n3", model.ReadLocal, 5+float64(i), 5.5+float64(i))
 	}
-	s.in.Folder = run.Folder(t.TempDir())
 	verdict := s.judged(t, LocalReads)
 	require.Contains(t, verdict.Reason, "no order explains 11 lists")
-	require.Empty(t, verdict.Evidence[0].File)
-	require.NotEmpty(t, verdict.Evidence[2].File, "the one that came first is drawn")
 	require.Len(t, verdict.Evidence, 3)
 	require.Contains(t, verdict.Evidence[0].Text, "12.000 s before the list was requested")
 	require.Contains(t, verdict.Evidence[1].Text, "3.000 s before the list was requested")
 	require.Contains(t, verdict.Evidence[2].Text, "1.000 s before the list was requested")
-}
-
-// TestLinearizablePicture has a violation drawn, by a page that needs nothing from elsewhere.
-func TestLinearizablePicture(t *testing.T) {
-	s := persistentSketch().registers("c1", instance(1, "1"), 1, 2).registers("c1", instance(1, "2"), 3, 4).
-		mayRegister("c3", instance(1, "3"), 3).reads("c2", "n3", model.ReadLocal, 5, 6, instance(1, "1")).
-		fault("isolate", 2.5, 30)
-	s.in.Folder = run.Folder(t.TempDir())
-	verdict := s.judged(t, LocalReads)
-	require.Equal(t, Violated, verdict.Outcome)
-
-	e := verdict.Evidence[0]
-	require.Equal(t, "porcupine-local-reads-linearizable-public_DEFAULT_GROUP_persistent-1.html", e.File)
-	require.Equal(t, "n3", e.Node)
-	require.Equal(t, "c2", e.Client)
-	require.Equal(t, at(6), e.T)
-	page, err := os.ReadFile(s.in.Folder.Path(e.File))
-	require.NoError(t, err)
-	text := strings.ReplaceAll(string(page), "http://www.w3.org/2000/svg", "") // a name, not an address
-	for _, outside := range []string{"http://", "https://", "src=", "href=", "@import", "url("} {
-		require.NotContains(t, text, outside, "the page must work offline")
-	}
-	require.Contains(t, text, "isolate n1", "faults are drawn in")
-	require.Contains(t, text, "list at n3: 10.0.0.1:80#DEFAULT weight 1")
 }
 
 // TestLinearizableGivesUp shows that a search that cannot be finished is no verdict.

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -10,7 +9,6 @@ import (
 
 	. "muster/checker/verdict"
 	"muster/model"
-	"muster/model/run"
 	"muster/model/testing/slow"
 )
 
@@ -199,10 +197,8 @@ func TestAViolationIsDecidedAfterManyChoicesOfUnknownWrites(t *testing.T) {
 
 func TestEvidenceAfterALongOutage(t *testing.T) {
 	s := longOutage(630, func(s *sequel) { s.register("a").register("b").shows("a") })
-	s.in.Folder = run.Folder(t.TempDir())
-	evidence := s.judged(t, Linearizable).Evidence[0]
-	require.Len(t, evidence.Conflict.Operations, 3)
-	page, err := os.ReadFile(s.in.Folder.Path(evidence.File))
-	require.NoError(t, err)
-	require.Contains(t, string(page), `{version: \"repeated\"} (no answer yet)`)
+	require.Len(t, s.judged(t, Linearizable).Evidence[0].Conflict.Operations, 3)
+	drawn := s.drawn(t, Linearizable).Drawn[0]
+	require.True(t, drawn.IsViolation)
+	require.Contains(t, drawn.Page, `{version: \"repeated\"} (unanswered)`)
 }

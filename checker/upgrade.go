@@ -52,7 +52,6 @@ func (j Judged) upgraded(folder run.Folder) Judged {
 		j.Figures.Paths = nil // the table has changed its fields
 		return j
 	}
-	in.Folder = "" // no pictures
 	indexed := in.indexed()
 	if !indexed.IsGoTest() {
 		return derive(context.Background(), in, expected)

@@ -146,11 +146,15 @@ func (v visitor) resize(width int64) {
 	require.NoError(v, chromedp.Do(v.ctx, chromedp.EmulateViewport(width, 1000)))
 }
 
-// soon waits until a line of JavaScript is true.
+// soon waits until a line of JavaScript is true. It may fail meanwhile, as when another page is being loaded.
 func (v visitor) soon(script string) {
 	v.Helper()
-	for start := time.Now(); v.run(script) != "true"; time.Sleep(20 * time.Millisecond) {
-		require.Less(v, time.Since(start), 20*time.Second, script)
+	for start := time.Now(); ; time.Sleep(20 * time.Millisecond) {
+		isTrue, err := chromedp.Run(v.ctx, chromedp.Evaluate[bool](script))
+		if isTrue {
+			return
+		}
+		require.Less(v, time.Since(start), 20*time.Second, "%s: %v", script, err)
 	}
 }
 

@@ -23,7 +23,7 @@ import (
 )
 
 // WriteRun writes report.html and plots/*.svg into a run folder. The page names missing optional files. It fails if the
-// folder is damaged, or if an evidence file is a link that leads out of it.
+// folder is damaged.
 func WriteRun(ctx context.Context, folder run.Folder) error {
 	s, err := readShownRun(ctx, folder)
 	if err != nil {
@@ -58,7 +58,7 @@ func (s *shownRun) write(ctx context.Context) error {
 	if err := writePictures(ctx, s.Folder, pictures); err != nil {
 		return err
 	}
-	text, err := s.render(shown)
+	text, err := s.render(ctx, shown)
 	if err != nil {
 		return err
 	}
@@ -199,7 +199,7 @@ func (s *shownRun) page() (runPage, error) {
 	if p.Explanation, err = showExplanation(s.Folder, s.Run); err != nil {
 		return p, fmt.Errorf("%w; remove that file, or run muster explain again", err)
 	}
-	p.Violations, err = s.violations()
+	p.Violations = s.violations()
 	p.Claim = s.testedClaim()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
 	if note, command := s.onePhase(); note != "" {

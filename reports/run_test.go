@@ -136,10 +136,6 @@ func TestRunPageShowsEverything(t *testing.T) {
 	}
 	require.Contains(t, textOf(byID(t, root, "figures")), "first write after isolate n1 (leader)")
 
-	require.Len(t, elements(byID(t, root, "violations"), func(n *html.Node) bool {
-		return attribute(n, "href") == "porcupine-orders.html"
-	}), 1)
-
 	marks := elements(root, func(n *html.Node) bool { return strings.HasPrefix(attribute(n, "id"), "mark-") })
 	require.Len(t, marks, 3, "one for each piece of evidence")
 	for _, mark := range marks {
@@ -245,14 +241,6 @@ func TestMissingFilesAreSaidToBeMissing(t *testing.T) {
 	require.Contains(t, textOf(byID(t, root, "verdict-linearizable")),
 		"undecided expected: holds Not checked. this run has not been checked yet")
 	require.Contains(t, textOf(byID(t, root, "faults")), "No fault was injected")
-}
-
-func TestAMissingPictureIsSaidToBeMissing(t *testing.T) {
-	folder := newFixture(1).write(t, run.Folder(t.TempDir()))
-	require.NoError(t, os.Remove(folder.Path("porcupine-orders.html")))
-	require.NoError(t, WriteRun(t.Context(), folder))
-	_, root := parsePage(t, folder.Path(run.ReportFile))
-	require.Contains(t, textOf(byID(t, root, "untold")), "porcupine-orders.html")
 }
 
 func TestARunOfBrokenNodesSaysSo(t *testing.T) {

@@ -21,7 +21,7 @@ func ServedRun(ctx context.Context, folder run.Folder) ([]byte, error) {
 		return nil, err
 	}
 	shown.Served, shown.NextSeed = true, s.Run.Seed+1
-	return s.render(shown)
+	return s.render(ctx, shown)
 }
 
 // ServedSweep returns the page that a sweep wrote into a folder, or nil. It cannot be regenerated, because most of a

@@ -3,9 +3,12 @@ package reports
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
+	"muster/checker"
+	"muster/checker/linearizability"
 	"muster/model/run"
 	"muster/model/words"
 	"muster/reports/timeline"
@@ -18,9 +21,22 @@ const (
 	minRoom   = 1_000_000
 )
 
-// render returns a run's page with the data of its timeline.
-func (s *shownRun) render(shown runPage) ([]byte, error) {
-	text, err := page("run.html", shown)
+// drawnPage is a run's page with porcupine's diagrams.
+type drawnPage struct {
+	runPage
+	Diagrams       linearizability.Diagrams
+	PackedDiagrams string
+}
+
+// render returns a run's page with its diagrams and the data of its timeline.
+func (s *shownRun) render(ctx context.Context, shown runPage) ([]byte, error) {
+	in := checker.Input{Run: s.Run.Upgraded(s.history), Plan: s.plan, History: s.history}
+	diagrams := checker.Diagrams(ctx, in, s.Verdicts)
+	packed, err := timeline.Encode(diagrams.Drawn)
+	if err != nil {
+		return nil, fmt.Errorf("packing the diagrams: %w", err)
+	}
+	text, err := page("run.html", drawnPage{shown, diagrams, string(packed)})
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +55,7 @@ func (s *shownRun) render(shown runPage) ([]byte, error) {
 	if r.Messages, err = s.Folder.ReadMessages(s.Run); err != nil {
 		return nil, err
 	}
-	packed, err := timeline.Pack(r, max(pageLimit-len(text), minRoom))
+	packed, err = timeline.Pack(r, max(pageLimit-len(text), minRoom))
 	if err != nil {
 		return nil, fmt.Errorf("packing the timeline: %w", err)
 	}

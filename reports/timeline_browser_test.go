@@ -41,7 +41,7 @@ func TestTimelineInABrowser(t *testing.T) {
 		v.follow("1 removed")
 		v.sees("details", `{ "revision": 12 }`)
 		v.follow("Back")
-		v.press(kb.Enter + kb.Tab + kb.Enter)
+		v.press(kb.Enter + kb.ArrowDown + kb.Enter)
 		v.sees("details", "No answer of n3 reflects this write.")
 		v.press(kb.Escape + "/")
 		v.set("search", "") // chromedp types a character even if the page has taken its key
@@ -120,16 +120,26 @@ func TestALargeServedTimelineInABrowser(t *testing.T) {
 	shown, err := s.page()
 	require.NoError(t, err)
 	shown.Served, shown.NextSeed = true, 2
-	text, err := s.render(shown)
+	text, err := s.render(t.Context(), shown)
 	require.NoError(t, err)
 	t.Logf("100,000 operations: %d bytes", len(text))
 	require.Less(t, len(text), 5_000_000)
+	finish, stopped := make(chan bool), make(chan bool, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost && r.ParseForm() == nil {
-			fmt.Fprintf(w, `{"command": %q, "output": "judged", "page": "/new"}`, r.PostForm.Encode())
-			return
+			fmt.Fprintln(w, `"half done"`)
+			w.(http.Flusher).Flush()
+			select {
+			case <-finish:
+			case <-r.Context().Done():
+				stopped <- true
+			}
+			fmt.Fprintf(w, `{"command": %q, "output": "judged", "page": "/new"}`+"\n", r.PostForm.Encode())
+		} else if r.URL.RawQuery == "forks" {
+			fmt.Fprint(w, "[]")
+		} else {
+			_, _ = w.Write(text)
 		}
-		_, _ = w.Write(text)
 	}))
 	defer server.Close()
 	_, complaints := inBrowser(t, server.URL+"/#timeline?at=1234.5&search=register+w99998", func(ctx context.Context) {
@@ -138,6 +148,12 @@ func TestALargeServedTimelineInABrowser(t *testing.T) {
 		v.sees("count", "1 found")
 		v.set("search", "")
 		v.sees("count", "100,000 operations")
+		v.follow("Trace a second")
+		v.soon(`/Running for \d+.s\s+Stop\s+half done/.test(document.getElementById("timeline-reruns").innerText)`)
+		v.follow("Stop")
+		<-stopped
+		v.sees("reruns", "Stopped.")
+		close(finish)
 		v.follow("Fork the run")
 		await(t, ctx, `#timeline-reruns a[href^="/new#"]`)
 		v.sees("reruns", "$ action=fork&at=1234.500000s&machine=&seed=2 judged")

@@ -140,7 +140,8 @@ func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
 				v.run(`(p => p.scrollWidth - p.clientWidth)(document.getElementById("timeline-lists"))`))
 		})
 		check("the page says when there are more nodes", func(v visitor) {
-			const hinted = `document.getElementById("timeline-beyond").checkVisibility({visibilityProperty: true})`
+			const hinted = `getComputedStyle(document.getElementById("timeline-lists"), "::before").content
+				.includes("more")`
 			v.soon("!" + hinted)
 			v.resize(400)
 			v.soon(hinted)

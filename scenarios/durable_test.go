@@ -42,7 +42,6 @@ func TestDurableSeesALossThatIsOverwritten(t *testing.T) {
 				_, folder := runOnce(t, c.scenario, seed, trace.None)
 				in, _, err := checker.ReadInput(folder)
 				require.NoError(t, err)
-				in.Folder = ""
 				const restart, recovered = 22 * time.Second, 42 * time.Second
 				require.True(t, slices.ContainsFunc(in.History.Operations(), func(o model.Operation) bool {
 					kind, _ := facts.KindOf(o.Invoked)

@@ -64,7 +64,6 @@ plan:
 			_, folder := runOnce(t, read[0], 1, trace.None)
 			in, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
-			in.Folder = ""
 			judge := func() verdict.Verdict {
 				return checker.Judge(t.Context(), in, map[verdict.Property]verdict.Outcome{verdict.Linearizable: ""})[0]
 			}

@@ -22,7 +22,6 @@ type Input struct {
 	Logs       map[string][]run.LogLine
 	DataLoss   DataLoss
 	Sometimes  []Condition
-	Folder     run.Folder
 	// Bounds have their defaults once the input is indexed.
 	Bounds Bounds
 	// Withheld are the tolerances that do not apply, although the run has recorded them.

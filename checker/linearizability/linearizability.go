@@ -1,6 +1,6 @@
 // Package linearizability searches for a sequential order that explains concurrent operations. It drives porcupine for
 // every checker and Go test: [Search] decides within a [Budget], [Culprit] finds the first answer that no order
-// explains, and [Reduce] removes the operations that the violation does not need.
+// explains, [Reduce] removes the operations that the violation does not need, and [Diagrams] draws histories.
 package linearizability
 
 import (
@@ -70,14 +70,6 @@ func Search(model porcupine.Model, operations []porcupine.Operation, b *Budget) 
 		return Ordered
 	}
 	return Unordered
-}
-
-// PartialOrders is like Search, but returns the longest orders that it found, for porcupine.Visualize.
-func PartialOrders(
-	model porcupine.Model, operations []porcupine.Operation, b *Budget,
-) (info porcupine.LinearizationInfo) {
-	limited(model, b, func(m porcupine.Model) { _, info = porcupine.CheckOperationsVerbose(m, operations, 0) })
-	return info
 }
 
 // limited calls check with a model that rejects every step once b is spent or the model has panicked, which ends

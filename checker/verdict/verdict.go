@@ -27,7 +27,7 @@ type Evidence struct {
 	Conflict *Conflict `json:"conflict,omitempty"`
 	// Stack is the traceback of a blocked goroutine.
 	Stack string `json:"stack,omitempty"`
-	// File names a file in the run folder that shows more, such as porcupine's visualization.
+	// File names a picture in the run folder. Only earlier releases wrote one.
 	File string `json:"file,omitempty"`
 }
 

@@ -43,7 +43,7 @@ const (
 	CheckpointsFolder = "checkpoints"
 )
 
-// ViolationPicture returns the name of the file that draws the named violation of linearizability.
+// ViolationPicture returns the name of the file in which earlier releases drew a violation of linearizability.
 func ViolationPicture(name string) string { return "porcupine-" + name + ".html" }
 
 // ProgramEnded returns the text that precedes the time in Run.Interrupted if a machine's program exited unexpectedly.

@@ -17,7 +17,7 @@ func Style() (template.CSS, error) {
 // Script returns the timeline's JavaScript. It reads what Pack returned from the attribute data-packed of #timeline.
 func Script() (template.JS, error) {
 	var all []byte
-	for _, name := range []string{"data", "applications", "lanes", "chart", "details", "served", "main"} {
+	for _, name := range []string{"data", "applications", "lanes", "chart", "details", "served", "diagrams", "main"} {
 		js, err := assets.ReadFile("assets/" + name + ".js")
 		if err != nil {
 			return "", err

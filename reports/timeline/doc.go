@@ -8,5 +8,6 @@
 //	chart.js    draws the lanes that are visible, and finds the mark under the pointer
 //	details.js  shows the details of a mark, and what each node lists at a moment
 //	served.js   asks muster serve for re-runs
+//	diagrams.js shows porcupine's diagrams of the history
 //	main.js     keeps the state, and handles pointer and keyboard events
 package timeline

@@ -49,7 +49,7 @@ type limits struct{ operations, lines, messages, lists int }
 // few is the count to which log lines and messages are reduced before any operations are dropped.
 const few = 5000
 
-// Pack returns a run as gzipped JSON in base64, in at most room bytes. Of a run with thousands of instances, it keeps
+// Pack returns a run as Encode does, in at most room bytes. Of a run with thousands of instances, it keeps
 // the services that had most trouble. If the run is still too large, it keeps the part around Messages.Around, the
 // first violation or the first fault. The timeline then says that it is partial.
 func Pack(r Run, room int) ([]byte, error) {
@@ -62,7 +62,7 @@ func Pack(r Run, room int) ([]byte, error) {
 	for {
 		t := r.tables(operations, lists, maximum)
 		t.Services = [2]int{kept, all}
-		text, err := t.encode()
+		text, err := Encode(t)
 		switch {
 		case err != nil || len(text) <= room || maximum == limits{}:
 			return text, err
@@ -133,10 +133,11 @@ func (t *tables) text(s string) int64 {
 	return number
 }
 
-func (t *tables) encode() ([]byte, error) {
+// Encode returns a value as gzipped JSON in base64, which the script unpacks.
+func Encode(value any) ([]byte, error) {
 	var packed bytes.Buffer
 	out := gzip.NewWriter(&packed)
-	err := errors.Join(json.NewEncoder(out).Encode(t), out.Close())
+	err := errors.Join(json.NewEncoder(out).Encode(value), out.Close())
 	return base64.StdEncoding.AppendEncode(nil, packed.Bytes()), err
 }
 

@@ -41,14 +41,15 @@ type serviceOrder struct {
 //
 // It cannot see a wrong health status, because health checks may change that at any time.
 func Linearizable(ctx context.Context, in history.Input) verdict.Verdict {
-	strict := func(v facts.View) bool { return v.Read == model.ReadLinearizable }
 	return serviceOrder{
 		property: verdict.Linearizable,
 		guarantee: "Persistent writes and linearizable reads of each service behave as if one machine executed them " +
 			"one at a time, each between its invocation and its response.",
-		judged: strict, needed: "linearizable read", needs: strict,
+		judged: isStrict, needed: "linearizable read", needs: isStrict,
 	}.check(ctx, in)
 }
+
+func isStrict(v facts.View) bool { return v.Read == model.ReadLinearizable }
 
 // LocalReads judges the persistent writes together with all reads.
 func LocalReads(ctx context.Context, in history.Input) verdict.Verdict {
@@ -81,7 +82,7 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 	for _, service := range persistent.Services() {
 		steps := stepsOf(persistent, service, c.judged)
 		operations += len(steps)
-		evidence, violations, outcome := c.service(ctx, in, service, steps)
+		evidence, violations, outcome := judgeService(ctx, in, service, steps)
 		switch outcome {
 		case linearizability.Unordered:
 			wrong = append(wrong, service.String())
@@ -151,24 +152,21 @@ func incidentsOf(in history.Input, found []wrongList) (all []verdict.Incident) {
 	return incident.JoinSeries(all)
 }
 
-// service judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
-func (c serviceOrder) service(
+// judgeService judges one service. It returns evidence and the number of lists known to be wrong if there is no order.
+func judgeService(
 	ctx context.Context, in history.Input, service model.Service, steps []step,
 ) ([]wrongList, int, linearizability.Result) {
 	var evidence []wrongList
 	// Direct contradictions need no search and make the clearest evidence.
 	found := contradictions(steps)
 	if len(found) > 0 {
-		evidence = c.contradicted(ctx, in, service, steps, found)
+		evidence = contradicted(ctx, in, service, steps, found)
 		steps = withoutLists(steps, found) // the others may still contradict each other
 	}
 	unordered, of, result := unorderedPart(ctx, steps, time.Now().Add(in.Bounds.Linearize))
 	switch {
 	case result == linearizability.Unordered:
-		e, prefix := disordered(service, unordered, of, history.SearchBudget(ctx, in.Bounds))
-		if len(found) == 0 && prefix != nil { // a service has one picture
-			e = c.pictured(ctx, in, e, prefix, service)
-		}
+		e := disordered(service, unordered, of, history.SearchBudget(ctx, in.Bounds))
 		return append(evidence, wrongList{Evidence: e}), len(found) + 1, result
 	case len(found) > 0:
 		return evidence, len(found), linearizability.Unordered
@@ -219,21 +217,17 @@ func unorderedPart(
 	return steps, "of all instances together", together
 }
 
-// contradicted returns evidence of contradictions, the stalest first. The earliest gets a picture.
-func (c serviceOrder) contradicted(
+// contradicted returns evidence of contradictions, the stalest first.
+func contradicted(
 	ctx context.Context, in history.Input, service model.Service, steps []step, found []contradiction,
 ) []wrongList {
 	var evidence []wrongList
-	picked, drawn := pickContradictions(found, evidencePerService)
-	for i, f := range picked {
+	for i, f := range pickContradictions(found, evidencePerService) {
 		e := f.evidence(service)
 		if i == 0 {
 			minimal := f.smallest(steps, history.SearchBudget(ctx, in.Bounds))
 			e.Orders = whyNoOrder(minimal)
 			e.Conflict = conflictOf(minimal)
-		}
-		if i == drawn {
-			e = c.pictured(ctx, in, e, until(only(steps, f.key), f.read.returned), service)
 		}
 		evidence = append(evidence, wrongList{Evidence: e, behind: f.behind})
 	}
@@ -253,15 +247,12 @@ func (f contradiction) evidence(service model.Service) verdict.Evidence {
 	return e
 }
 
-// disordered returns evidence for the first list that makes the steps non-linearizable, and the steps up to its answer.
-// These are nil if the budget runs out.
-func disordered(
-	service model.Service, steps []step, of string, b *linearizability.Budget,
-) (_ verdict.Evidence, prefix []step) {
+// disordered returns evidence for the first list that makes the steps non-linearizable.
+func disordered(service model.Service, steps []step, of string, b *linearizability.Budget) verdict.Evidence {
 	culprit, ok := unexplained(steps, b)
 	if !ok {
 		text := fmt.Sprintf("no order explains the %d operations %s", len(steps), of)
-		return verdict.Evidence{Service: &service, Text: text}, nil
+		return verdict.Evidence{Service: &service, Text: text}
 	}
 	text := fmt.Sprintf("no order that explains the earlier lists %s also explains this one, which %s",
 		of, culprit.showsOrLacks(instanceNames(steps)))
@@ -272,19 +263,6 @@ func disordered(
 	}), b)
 	e.Orders = whyNoOrder(minimal)
 	e.Conflict = conflictOf(minimal)
-	return e, until(steps, culprit.returned)
-}
-
-// pictured adds a picture to a piece of evidence.
-func (c serviceOrder) pictured(
-	ctx context.Context, in history.Input, e verdict.Evidence, steps []step, service model.Service,
-) verdict.Evidence {
-	file, err := draw(in, pictureName(c.property, service), steps,
-		linearizability.NewBudget(ctx, pictureSteps, time.Now().Add(pictureDeadline)))
-	if err != nil {
-		e.Text += fmt.Sprintf(" (no picture: %v)", err)
-	}
-	e.File = file
 	return e
 }
 

@@ -2,14 +2,10 @@ package linear
 
 import (
 	"cmp"
-	"fmt"
-	"html"
 	"slices"
-	"strings"
 
 	"github.com/anishathalye/porcupine"
 
-	"muster/checker/facts"
 	"muster/checker/linearizability"
 )
 
@@ -51,38 +47,18 @@ func specification(unknown reserve) porcupine.Model {
 			}
 			return true, next
 		},
-		Equal: func(a, b any) bool { return a.(state).equal(b.(state)) },
-		Hash:  func(s any) uint64 { return s.(state).hash() },
-		// The picture takes a state as HTML, and an operation as text.
-		DescribeState: func(s any) string { return html.EscapeString(s.(state).service.String()) },
-		DescribeOperation: func(input, _ any) string {
-			s := input.(*step)
-			if s.reads {
-				return fmt.Sprintf("%s: %s", s.describe(), s.listing)
-			}
-			if s.returned == facts.Never {
-				return s.describe() + " (no answer yet)"
-			}
-			return s.describe()
-		},
+		Equal:         func(a, b any) bool { return a.(state).equal(b.(state)) },
+		Hash:          func(s any) uint64 { return s.(state).hash() },
+		DescribeState: func(s any) string { return s.(state).service.String() },
 	}
 }
 
 // operations converts steps for porcupine.
 func operations(steps []step) []porcupine.Operation {
-	clients := map[string]int{}
-	for _, s := range steps {
-		clients[s.client] = 0
-	}
-	for number, client := range facts.SortedKeys(clients, strings.Compare) {
-		clients[client] = number
-	}
 	all := make([]porcupine.Operation, 0, len(steps))
 	for i := range steps {
 		s := &steps[i]
-		all = append(all, porcupine.Operation{
-			ClientId: clients[s.client], Input: s, Call: int64(s.invoked), Return: int64(s.returned),
-		})
+		all = append(all, porcupine.Operation{Input: s, Call: int64(s.invoked), Return: int64(s.returned)})
 	}
 	return all
 }

@@ -114,9 +114,8 @@ func (c contradiction) smallest(steps []step, b *linearizability.Budget) []step 
 	}), b)
 }
 
-// pickContradictions returns up to limit contradictions: the stalest, then the earliest ones. drawn is the index of
-// the very earliest, which has the smallest picture.
-func pickContradictions(found []contradiction, limit int) (picked []contradiction, drawn int) {
+// pickContradictions returns up to limit contradictions: the stalest, then the earliest ones.
+func pickContradictions(found []contradiction, limit int) []contradiction {
 	byTime := slices.Clone(found)
 	slices.SortStableFunc(byTime, func(a, b contradiction) int { return cmp.Compare(a.read.returned, b.read.returned) })
 	stalest := 0
@@ -125,12 +124,9 @@ func pickContradictions(found []contradiction, limit int) (picked []contradictio
 			stalest = i
 		}
 	}
-	if stalest > 0 {
-		drawn = 1
-	}
 	first := byTime[stalest]
-	picked = slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
-	return picked[:min(len(picked), limit)], drawn
+	picked := slices.Insert(slices.Delete(byTime, stalest, stalest+1), 0, first)
+	return picked[:min(len(picked), limit)]
 }
 
 // describe returns a short description of the step.

@@ -275,43 +275,46 @@ func (s keyState) meet(t *keyOp) (keyState, bool) {
 // unseenValue stands for the value of an unseen put.
 const unseenValue = "\x00"
 
+// register is the model of one key.
+var register = porcupine.Model{
+	Init: func() any { return keyState{} },
+	Step: func(state, input, _ any) (bool, any) {
+		t := input.(*keyOp)
+		next, ok := state.(keyState).meet(t)
+		if !ok {
+			return t.returned() == facts.Never, state // without an answer, it may have been refused
+		}
+		if t.writes {
+			next.value, next.replaced = t.value, false
+		}
+		return true, next
+	},
+	DescribeState: describeState,
+}
+
 // orderOf searches for a linearization of the operations on one key.
 func orderOf(ops []keyOp, b *linearizability.Budget) linearizability.Result {
-	register := porcupine.Model{
-		Init: func() any { return keyState{} },
-		Step: func(state, input, _ any) (bool, any) {
-			t := input.(*keyOp)
-			next, ok := state.(keyState).meet(t)
-			if !ok {
-				return t.returned() == facts.Never, state // without an answer, it may have been refused
-			}
-			if t.writes {
-				next.value, next.replaced = t.value, false
-			}
-			return true, next
-		},
-	}
-	clients := map[string]int{}
 	var operations []porcupine.Operation
 	for i := range ops {
 		t := &ops[i]
-		if _, known := clients[t.Invoked.Client]; !known {
-			clients[t.Invoked.Client] = len(clients)
-		}
-		operations = append(operations, porcupine.Operation{
-			ClientId: clients[t.Invoked.Client], Input: t, Call: int64(t.from()), Return: int64(t.returned()),
-		})
+		operations = append(operations,
+			porcupine.Operation{Input: t, Call: int64(t.from()), Return: int64(t.returned())})
 	}
 	return linearizability.Search(register, operations, b)
 }
 
-// unexplainedRead returns evidence for the first answer that makes the history non-linearizable.
-func unexplainedRead(ops []keyOp, b *linearizability.Budget) (verdict.Evidence, bool) {
+// culpritOf finds the first answer that makes the history non-linearizable, as linearizability.Culprit does.
+func culpritOf(ops []keyOp, b *linearizability.Budget) (keyOp, bool) {
 	answered := slices.DeleteFunc(slices.Clone(ops), func(t keyOp) bool { return t.returned() == facts.Never })
 	slices.SortStableFunc(answered, func(a, b keyOp) int { return cmp.Compare(a.returned(), b.returned()) })
-	t, ok := linearizability.Culprit(answered, func(last keyOp) linearizability.Result {
+	return linearizability.Culprit(answered, func(last keyOp) linearizability.Result {
 		return orderOf(knownAt(ops, last), b)
 	})
+}
+
+// unexplainedRead returns evidence for that answer.
+func unexplainedRead(ops []keyOp, b *linearizability.Budget) (verdict.Evidence, bool) {
+	t, ok := culpritOf(ops, b)
 	if !ok {
 		return verdict.Evidence{}, false
 	}
@@ -363,6 +366,14 @@ func (t keyOp) describe() string {
 		return fmt.Sprintf("got the response that its delete of %s found the key", t.key)
 	}
 	return "got an acknowledgement of its " + t.describeCall()
+}
+
+// label is like describe, but only names a write that shows nothing about the key.
+func (t keyOp) label() string {
+	if showsNothing := t.needs == anyValue || t.returned() == facts.Never; t.writes && showsNothing {
+		return t.describeCall()
+	}
+	return t.describe()
 }
 
 // describeCall names a write, with the value that it needs if it is a swap.

@@ -29,17 +29,12 @@ func conflictOf(ops []keyOp, culprit keyOp, b *linearizability.Budget) *verdict.
 	without := func(ops []keyOp, from, to int) []keyOp { return withoutUnobserved(ops, from, to, b) }
 	var all []verdict.ConflictingOperation
 	for _, t := range linearizability.Reduce(ops, without, search) {
-		text := t.describe()
-		showsNothing := t.needs == anyValue || t.returned() == facts.Never
-		if t.writes && showsNothing {
-			text = t.describeCall()
-		}
 		when := facts.Between(t.Invoked.T, t.returned())
 		if t.returned() == facts.Never {
 			when += " yet" // knownAt ignores later answers
 		}
 		all = append(all, verdict.ConflictingOperation{
-			Client: t.Invoked.Client, Node: t.Completed.Node, Text: text, When: when,
+			Client: t.Invoked.Client, Node: t.Completed.Node, Text: t.label(), When: when,
 			From: int64(t.Invoked.T), To: int64(t.returned()), Open: t.returned() == facts.Never,
 			Culprit: t.Operation == culprit.Operation,
 		})

@@ -125,7 +125,6 @@ func verdictsOf(ctx context.Context, folder run.Folder, before run.Run) ([]verdi
 	if err != nil {
 		return nil, err
 	}
-	in.Folder = "" // no pictures
 	return checker.Judge(ctx, in, expected), ctx.Err()
 }
 

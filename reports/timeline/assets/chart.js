@@ -9,6 +9,7 @@ const ROLE_HUES = {
   "out of date": ["unsure", "paper"], "no list": ["bad", "paper"],
   "requests succeed": ["calm", "ink"], "some requests fail": ["unsure", "paper"], "requests fail": ["bad", "paper"],
 };
+const troubled = (mark) => mark.lost || mark.outcome === "fail" || mark.outcome === "unknown";
 const nodeHue = (index) => `node-${(index % 7) + 1}`;
 
 // Chart draws on one canvas that stays in place while its frame scrolls. Only visible lanes are drawn.
@@ -35,19 +36,22 @@ class Chart {
     return [ABOVE_STRIPS + STRIP * this.run.viewers.indexOf(mark.to ?? mark.node), STRIP - 1];
   }
 
-  // at returns the lane at a point, and the mark there. Within a strip that is the change that began it.
+  // at returns the lane at a point, and the mark there. Within a strip that is the change that began it. A short
+  // mark wins against a long one, which can be clicked elsewhere, and a failure against what it is drawn over.
   at(x, y) {
     const lane = y > AXIS ? lastUntil(this.state.lanes, y - AXIS + this.scrolled, "top") : undefined;
     if (!lane || x < this.left) return { lane };
     const down = y - this.y(lane);
     let mark;
-    let least = 6;
+    let least = Infinity;
     for (const each of lane.marks) {
       const [top, height] = this.band(lane, each);
       const end = each.kind === "message" ? each.t : each.end;
       const distance = Math.max(this.x(each.t) - x, x - this.x(end), 0) +
         2 * Math.max(top - down, down - top - height, 0) + (each.kind === "message" ? 2 : 0);
-      if (distance < least) [mark, least] = [each, distance];
+      const width = this.x(end) - this.x(each.t);
+      const cost = distance + (4 * width) / (width + 10) - (troubled(each) ? 2 : 0);
+      if (distance < 6 && cost < least) [mark, least] = [each, cost];
     }
     mark ??= lane.marks.find((each) => each.label && this.visible(each) && x >= each.label[0] && x <= each.label[1]);
     const changes = lane.item?.changes[Math.floor((down - ABOVE_STRIPS) / STRIP)];
@@ -151,16 +155,31 @@ class Chart {
     if (lane === this.state.lane) this.box("quiet", 0, y, this.left - 1, lane.height);
     if (lane.kind === "node") this.box(nodeHue(this.run.nodes.indexOf(lane.name)), 6, y + 12, 4, lane.height - 24);
     const address = lane.kind === "node" && this.run.addresses[lane.name];
-    this.write("ink", lane.name, 16, y + lane.height / 2 - (address ? 8 : 0), this.left - 20);
-    if (address) this.write("faint", address, 16, y + lane.height / 2 + 7, this.left - 20);
+    const x = lane.kind === "node" || this.width > 600 ? 16 : 4;
+    const room = this.left - x - 4;
+    const lines = address ? [lane.name, address] : this.wrapped(lane.name, room, lane.height > 20 ? 2 : 1);
+    lines.forEach((line, i) => this.write(i && address ? "faint" : "ink", line, x,
+      y + lane.height / 2 + 12 * i - 6 * (lines.length - 1), room));
     this.box("rule", 0, y + lane.height - 1, this.width, 1);
+  }
+
+  // wrapped fits a name into one or two lines. It keeps the end, in which names usually differ.
+  wrapped(name, room, lines) {
+    this.pen.font = this.font(400);
+    const fits = (text) => this.pen.measureText(text).width <= room;
+    if (fits(name)) return [name];
+    let head = lines > 1 ? name : "";
+    while (head && !fits(head)) head = head.slice(0, -1);
+    head = head.match(/.+(?=[:#/])/)?.[0] ?? head;
+    let tail = name.slice(head.length);
+    for (let cut = head.length + 1; cut < name.length && !fits(tail); cut++) tail = `…${name.slice(cut)}`;
+    return [head, tail].filter(Boolean);
   }
 
   drawLane(lane) {
     if (lane.item) this.drawStrips(lane);
     const marks = lane.marks.filter((mark) => mark.kind !== "change" && this.visible(mark));
     const reached = new Map(); // identical marks on one pixel are drawn once
-    const troubled = (mark) => mark.lost || mark.outcome === "fail" || mark.outcome === "unknown";
     for (const mark of [...marks.filter((each) => !troubled(each)), ...marks.filter(troubled)]) {
       mark.look ??= mark.kind === "operation" ? mark.call + mark.outcome : mark.kind + mark.to + mark.lost;
       const end = Math.round(this.x(mark.kind === "message" ? mark.t : mark.end));

@@ -10,7 +10,7 @@ const SOON = 1e6; // how long before a change a log line or a message may have c
 
 // paged fills a parent with the first rows, and returns a button that adds more.
 function paged(parent, all, first, row) {
-  const more = element("button", { type: "button", className: "more" });
+  const more = element("button", { type: "button", className: "more", tabIndex: -1 });
   const add = (count) => {
     const shown = parent.children.length;
     parent.append(...all.slice(shown, shown + count).map(row));
@@ -45,7 +45,7 @@ class Details {
 
   link(mark, ...text) {
     const className = `link ${mark.lost ? "fail" : mark.outcome ?? ""}`;
-    return element("button", { type: "button", className, onclick: () => this.follow(mark) }, text);
+    return element("button", { type: "button", className, tabIndex: -1, onclick: () => this.follow(mark) }, text);
   }
 
   list(heading, marks, otherwise) {
@@ -64,7 +64,8 @@ class Details {
   messages(heading, t, messages) {
     if (!this.run.messages.length) return undefined;
     const whole = [...new Set(messages.flatMap((message) => message.exchange))].sort(byTime);
-    return this.list(heading, whole, decodedAt(this.run, t) ? "None." : "Messages from this time are not included in this page.");
+    const why = decodedAt(this.run, t) ? "None." : "Messages from this time are not included in this page.";
+    return this.list(heading, whole, why);
   }
 
   // about returns the messages in a period that mention an item. In a protocol that is not decoded, the bytes are
@@ -151,12 +152,14 @@ class Details {
     };
     const listed = op.list &&
       [element("h4", {}, `Entries: ${op.list.length}`), entries, paged(entries, op.list, 12, entry)];
-    if (op.item && writes(op)) return this.write(op);
+    const logged = this.list(`Logged${op.node && ` by ${op.node}`} within a second`,
+      between(this.run.lines, op.t - SOON, op.end + SOON).filter((line) => !op.node || line.node === op.node));
+    if (op.item && writes(op)) return [this.write(op), logged];
     const named = naming(op.service?.short ?? "");
     const meanwhile = between(this.run.messages, op.outcome === "event" ? op.t - SOON : op.t, op.end)
       .filter((m) => (!op.node || m.from === op.node || m.to === op.node))
       .filter((m) => (m.internal ? op.end > op.t : named(m.body)));
-    return [listed, this.messages(`Messages of ${op.node || ANY} meanwhile`, op.t, meanwhile)];
+    return [listed, this.messages(`Messages of ${op.node || ANY} meanwhile`, op.t, meanwhile), logged];
   }
 
   write(op) {

@@ -2,12 +2,6 @@ const part = (name) => document.getElementById(`timeline-${name}`);
 const FILTERS = ["search", "service", "node", "call"];
 const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
 
-// hintAtMore says when columns are out of sight, since many browsers hide their scroll bars.
-function hintAtMore() {
-  const { scrollLeft, scrollWidth, clientWidth } = part("lists");
-  part("beyond").style.visibility = scrollLeft + clientWidth < scrollWidth - 1 ? "" : "hidden";
-}
-
 // Timeline keeps what is shown: the visible time range, the chosen moment, the filters, and the selected lane and mark.
 class Timeline {
   constructor(run) {
@@ -18,7 +12,7 @@ class Timeline {
     this.trail = [];
     this.chart = new Chart(part("chart"), run, this.state);
     this.details = new Details(run, (mark) => {
-      if (this.state.selected) this.trail.push(this.state.selected);
+      this.trail.push({ ...this.state });
       this.select(mark);
       part("details").focus({ preventScroll: true });
     });
@@ -58,6 +52,14 @@ class Timeline {
     part("said").textContent = `${this.state.lane?.name ?? ""}, ${seconds(mark.t)}: ${title(mark)}`;
   }
 
+  // back returns to the view from which the last link was followed.
+  back() {
+    const { at, from, to, selected, lane } = this.trail.pop();
+    Object.assign(this.state, { from, to, lane: this.state.lanes.includes(lane) ? lane : undefined });
+    if (this.state.lane) this.chart.reveal(lane);
+    this.moveTo(at, selected);
+  }
+
   // moveTo chooses a moment, with or without a mark, and shows both.
   moveTo(t, selected) {
     const { state, details, run } = this;
@@ -79,7 +81,6 @@ class Timeline {
       node: selected?.node || selected?.to || run.evidence[0]?.node || wrong?.node,
       service: subject?.item?.service ?? subject?.service, item: subject?.item,
     }));
-    hintAtMore();
     if (part("decode")) part("decode").hidden = decodedAt(run, at);
   }
 
@@ -187,12 +188,28 @@ function answerKeys(timeline) {
     keys[event.key](event);
   };
   for (const button of section.querySelectorAll("[data-key]")) button.onclick = keys[button.dataset.key];
-  part("details").onkeydown = ({ key }) => { if (key === "Escape") part("chart").focus(); };
+  part("details").onkeydown = part("lists").onkeydown = answerKeysInPanel;
   part("search").onkeydown = ({ key, shiftKey }) => {
     if (key !== "Enter") return;
     timeline.filter();
     timeline.step(state.found ?? [], shiftKey ? -1 : 1);
   };
+}
+
+// answerKeysInPanel moves between the links of a panel, which is a single stop for the Tab key.
+function answerKeysInPanel(event) {
+  if (event.key === "Escape") part("chart").focus();
+  const direction = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key];
+  if (!direction || event.ctrlKey || event.metaKey || event.altKey) return;
+  const links = [...event.currentTarget.querySelectorAll("button:not([hidden])")];
+  if (direction < 0) links.reverse();
+  const ahead = links.slice(links.indexOf(event.target) + 1);
+  const column = event.target.closest("td")?.cellIndex;
+  const inColumn = (link) => column !== undefined && link.closest("td")?.cellIndex === column;
+  const next = (/Up|Down/.test(event.key) && ahead.find(inColumn)) || ahead[0];
+  if (!next) return;
+  event.preventDefault();
+  next.focus();
 }
 
 function answerControls(timeline) {
@@ -210,7 +227,7 @@ function answerControls(timeline) {
   };
   part("at").onchange = () => timeline.moveTo(part("at").value * 1e6);
   part("back").onclick = () => {
-    timeline.select(timeline.trail.pop());
+    timeline.back();
     part("details").focus({ preventScroll: true });
   };
   part("link").onclick = () => {
@@ -224,8 +241,8 @@ function answerControls(timeline) {
   addEventListener("hashchange", () => timeline.recall(location.hash));
   part("chart").onscroll = matchMedia("(prefers-color-scheme: dark)").onchange = () => chart.draw();
   new ResizeObserver(() => chart.draw()).observe(part("chart"));
-  part("lists").onscroll = hintAtMore;
-  new ResizeObserver(hintAtMore).observe(part("lists"));
+  // The address follows the view, so that the browser's Back button returns to it.
+  for (const type of ["click", "keyup", "change"]) section.addEventListener(type, () => timeline.remember());
   if (part("reruns")) offerReruns(part("reruns"), timeline.state, () => timeline.remember());
 }
 
@@ -263,6 +280,7 @@ async function start() {
   timeline.filter();
   if (run.evidence.length) timeline.select(run.evidence[0]);
   timeline.recall(location.hash);
+  offerDiagrams(run);
 }
 
 start().catch((error) => {
