@@ -44,16 +44,18 @@ func Clocks(t Timeline, clocks []Clock) Picture {
 	p.add(gridlines{horizontal: true})
 	for i, clock := range clocks {
 		var points []point
-		var last time.Duration
+		var largest time.Duration
 		for _, sample := range clock.Samples {
 			points = append(points, point{sample.At.Seconds(), float64(sample.Offset) / float64(unit)})
-			last = sample.Offset
+			if sample.Offset.Abs() > largest.Abs() {
+				largest = sample.Offset
+			}
 		}
 		p.add(steps{points, t.length().Seconds(), nodeHue(i), lineWidth(i, len(clocks))})
-		p.legend = append(p.legend, entry{fmt.Sprintf("%s (%s)", clock.Machine, signed(last)), nodeHue(i), line})
+		p.legend = append(p.legend, entry{fmt.Sprintf("%s (%s)", clock.Machine, signed(largest)), nodeHue(i), line})
 	}
 	return render("clocks", "How far each clock was off",
-		"Each machine's wall clock against true time; the legend has its offset at the end.",
+		"Each machine's wall clock against true time; the legend has its largest offset.",
 		newFaultLabels(t), p)
 }
 

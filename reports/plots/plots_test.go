@@ -129,6 +129,11 @@ func TestAllPicturesShareTheirAxis(t *testing.T) {
 	require.Equal(t, minute.Fraction(time.Minute), minute.Fraction(time.Hour))
 }
 
+func TestAClockThatWasSetRightAgainIsNotCalledCorrect(t *testing.T) {
+	samples := []Offset{{0, time.Second}, {10 * time.Second, -time.Hour}, {20 * time.Second, 0}}
+	require.Contains(t, string(Clocks(minute, []Clock{{Machine: "n3", Samples: samples}}).SVG), "n3 (-1 h)")
+}
+
 func TestFaultsAreLabelledInEveryPicture(t *testing.T) {
 	for _, p := range []Picture{Latency(minute, []string{"reads"}, operations(10)),
 		Clocks(minute, nil), Lanes(minute, nil)} {
