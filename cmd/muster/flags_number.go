@@ -40,7 +40,7 @@ func seedFlag(command *cobra.Command, value *uint64, otherwise uint64, usage str
 
 // Set parses an integer and checks its lower bound.
 func (n number[N]) Set(text string) error {
-	typed, err := strconv.ParseUint(text, 0, 64)
+	typed, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
 		return errors.New("must be a whole number such as " + n.like)
 	}

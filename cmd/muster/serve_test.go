@@ -59,8 +59,8 @@ func TestServeRunsCommands(t *testing.T) {
 		request.Header.Set("Origin", "http://127.0.0.1:7")
 		response := httptest.NewRecorder()
 		site.ServeHTTP(response, request)
-		body := response.Body
-		require.NoError(t, json.Unmarshal(body.Bytes(), &answer), body.String())
+		lines := strings.Split(strings.TrimSpace(response.Body.String()), "\n")
+		require.NoError(t, json.Unmarshal([]byte(lines[len(lines)-1]), &answer), response.Body.String())
 		return answer
 	}
 	require.Contains(t, press("/runs/", "action=world&at=3.5s").Output, "crash n2, since 3s")

@@ -3,7 +3,9 @@ package stored
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"path"
@@ -16,7 +18,8 @@ import (
 	"muster/model/run"
 )
 
-// Result is the response to a command that a timeline requested.
+// Result is the last line of the response to a command that a timeline requested. Each earlier line is a JSON string
+// with what the command has just printed on its standard error.
 type Result struct {
 	Command string `json:"command"`
 	Output  string `json:"output"`
@@ -41,8 +44,9 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 	case <-r.Context().Done():
 		return
 	}
+	w.Header().Set("Content-Type", "application/x-ndjson")
 	var stdout, stderr bytes.Buffer
-	code := s.execute(r.Context(), arguments, &stdout, &stderr)
+	code := s.execute(r.Context(), arguments, &stdout, io.MultiWriter(&stderr, progressWriter{w}))
 	if stdout.Len() > maxOutput {
 		stdout.Truncate(maxOutput)
 		stdout.WriteString("\n… output truncated; run the command to see the rest\n")
@@ -52,10 +56,43 @@ func (s *site) rerun(w http.ResponseWriter, r *http.Request, folder string) {
 		Output:  stderr.String() + stdout.String(), Failed: code == exit.Failed,
 	}
 	if _, err := run.Folder(filepath.Join(s.forks, fork)).ReadRun(); fork != "" && err == nil {
-		answer.Page = (&url.URL{Path: path.Join(s.root, forksPath, filepath.ToSlash(fork), run.ReportFile)}).String()
+		answer.Page = s.pageOf(forksPath, fork)
+	}
+	_ = json.NewEncoder(w).Encode(answer) // fails only if the browser has disconnected
+}
+
+// progressWriter sends each write to the browser at once.
+type progressWriter struct{ w http.ResponseWriter }
+
+func (p progressWriter) Write(text []byte) (int, error) {
+	return len(text), errors.Join(json.NewEncoder(p.w).Encode(string(text)), http.NewResponseController(p.w).Flush())
+}
+
+// pageOf returns the URL of the report in a folder, which is relative to the folder that is served under prefix.
+func (s *site) pageOf(prefix, folder string) string {
+	return (&url.URL{Path: path.Join(s.root, prefix, filepath.ToSlash(folder), run.ReportFile)}).String()
+}
+
+// sendForks sends links to the forks of the run in a folder, and to the run from which it was forked.
+func (s *site) sendForks(w http.ResponseWriter, folder run.Folder) {
+	type link struct{ Text, Page string }
+	links := []link{}
+	own, _ := folder.ReadRun() // its page reports damage
+	for _, served := range [][2]string{{runsPath, s.runs}, {forksPath, s.forks}} {
+		prefix, base := served[0], served[1]
+		others, _ := run.Find(base) // there may be none
+		for _, other := range others {
+			relative, _ := filepath.Rel(base, string(other))
+			if own.Fork != nil && runs.SameFolder(run.Folder(own.Fork.Folder), other) {
+				links = append(links, link{"the original run", s.pageOf(prefix, relative)})
+			} else if r, _ := other.ReadRun(); r.Fork != nil && runs.SameFolder(run.Folder(r.Fork.Folder), folder) {
+				text := fmt.Sprintf("the fork at %s with seed %d", runs.Seconds(r.Fork.At), r.Seed)
+				links = append(links, link{text, s.pageOf(prefix, relative)})
+			}
+		}
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(answer) // fails only if the browser has disconnected
+	_ = json.NewEncoder(w).Encode(links) // fails only if the browser has disconnected
 }
 
 // commandFor returns the command line for a form. If it forks the run, fork is the new folder, relative to s.forks.
@@ -80,7 +117,7 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, f
 		}
 		return arguments, "", nil
 	case "fork":
-		seed, err := strconv.ParseUint(r.PostFormValue("seed"), 0, 64)
+		seed, err := strconv.ParseUint(r.PostFormValue("seed"), 10, 64)
 		if err != nil {
 			return nil, "", fmt.Errorf("the seed must be a whole number such as 7; got %q", r.PostFormValue("seed"))
 		}

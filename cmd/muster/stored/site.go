@@ -20,15 +20,15 @@ import (
 // Executor runs a muster command line and returns its exit code.
 type Executor func(ctx context.Context, arguments []string, stdout, stderr io.Writer) int
 
-// forksPath is the URL path of forked runs. It matches the default of muster fork --out.
-const forksPath = "/futures/"
+// The URL paths of the given runs, and of forked runs. The second matches the default of muster fork --out.
+const runsPath, forksPath = "/runs/", "/futures/"
 
 // site holds the state that all requests share.
 type site struct {
 	// root begins every URL's path.
-	root    string
-	forks   string
-	execute Executor
+	root        string
+	runs, forks string
+	execute     Executor
 	// busy holds a token while a command runs. Two at a time could write the same files.
 	busy chan struct{}
 }
@@ -36,10 +36,10 @@ type site struct {
 // Handler serves the folder runs under root/runs/, and the folder forks under root/futures/. It passes the commands
 // that a timeline requests to execute, one at a time.
 func Handler(root, runs, forks string, execute Executor) http.Handler {
-	s := &site{root: root, forks: forks, execute: execute, busy: make(chan struct{}, 1)}
+	s := &site{root: root, runs: runs, forks: forks, execute: execute, busy: make(chan struct{}, 1)}
 	mux := http.NewServeMux()
-	mux.Handle("GET /{$}", http.RedirectHandler(root+"/runs/", http.StatusFound))
-	for prefix, folder := range map[string]string{"/runs/": runs, forksPath: forks} {
+	mux.Handle("GET /{$}", http.RedirectHandler(root+runsPath, http.StatusFound))
+	for prefix, folder := range map[string]string{runsPath: runs, forksPath: forks} {
 		answer := func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, folder) }
 		mux.HandleFunc("GET "+prefix+"{path...}", answer)
 		mux.HandleFunc("POST "+prefix+"{path...}", answer)
@@ -98,7 +98,9 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, base string) {
 	case r.Method == http.MethodPost:
 		s.rerun(w, r, folder)
 	case r.URL.RawQuery == "all": // a page does not know the root
-		http.Redirect(w, r, s.root+"/runs/", http.StatusFound)
+		http.Redirect(w, r, s.root+runsPath, http.StatusFound)
+	case runPage && r.URL.RawQuery == "forks":
+		s.sendForks(w, run.Folder(folder))
 	case runPage:
 		page, err := reports.ServedRun(r.Context(), run.Folder(folder))
 		sendPage(w, page, err)
