@@ -98,7 +98,7 @@ func TestTheReserveChangesNothing(t *testing.T) {
 		results[plain]++
 		require.Equal(t, plain, searchNarrowed(steps, ample()), "seed %d, without narrowing", seed)
 		require.Equal(t, plain, search(steps, ample()), "seed %d", seed)
-		_, _, judged := serviceOrder{}.service(t.Context(), in, model.Service{}, steps)
+		_, _, judged := judgeService(t.Context(), in, model.Service{}, steps)
 		require.Equal(t, plain, judged, "seed %d, the whole checker", seed)
 		if plain == linearizability.Unordered {
 			few := smallest(steps, ample())
