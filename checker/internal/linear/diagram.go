@@ -33,7 +33,7 @@ func Draw(ctx context.Context, in history.Input, v verdict.Verdict, to *lineariz
 		}
 		if len(steps) > 0 && to.Reserve(len(steps), len(keysOf(steps)), diagram.IsViolation) {
 			ordered, unknown := setAside(steps)
-			to.Draw(ctx, diagram, specification(unknown), callsOf(steps, ordered))
+			to.Draw(ctx, diagram, specification(unknown), callsOf(steps, ordered, diagram.IsViolation))
 		}
 	}
 }
@@ -54,21 +54,21 @@ func firstViolation(ctx context.Context, in history.Input, steps []step) (_ []st
 	return until(part, culprit.returned), of
 }
 
-// callsOf describes steps. Those that setAside has not ordered are only marked.
-func callsOf(steps, ordered []step) (calls []linearizability.Call) {
+// callsOf describes steps. Those that setAside has not ordered are only marked. If there is an order, the state
+// already shows what a list has, so only a violation spells out long lists.
+func callsOf(steps, ordered []step, isViolation bool) (calls []linearizability.Call) {
 	for _, s := range steps {
-		when := facts.Between(s.invoked, s.returned)
 		c := linearizability.Call{Client: s.client, From: s.invoked, Text: s.describe()}
 		switch listed := len(s.listing.Keys()); {
 		case s.returned == facts.Never:
 			c.Text += " (unanswered)"
-		case listed > 1:
+		case listed > 1 && !isViolation:
 			c.Text += ": " + words.Counted(listed, "instance")
-			when += ": " + s.listing.String()
 		case s.reads:
 			c.Text += ": " + s.listing.String()
 		}
-		c.Details = fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node, when)
+		c.Details = fmt.Sprintf("%s, operation %d at %s, %s", s.client, s.op, s.node,
+			facts.Between(s.invoked, s.returned))
 		if len(ordered) > 0 && ordered[0].id() == s.id() {
 			c.Input = &ordered[0]
 			c.To = ordered[0].returned
