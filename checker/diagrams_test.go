@@ -46,6 +46,14 @@ func TestAHistoryIsDrawnUnlessItIsTooLarge(t *testing.T) {
 	}
 }
 
+// Porcupine's script puts a state and the details of a call into the page as HTML.
+func TestStatesAndDetailsInDiagramsAreText(t *testing.T) {
+	s := persistentSketch().registers("<b>", instance(1, "<img>"), 1, 2).lists("c2", 3, 4, instance(1, "<img>"))
+	page := s.drawn(t, Linearizable).Drawn[0].Page
+	require.Contains(t, page, `\u0026lt;img`)
+	require.Contains(t, page, `"Metadata":"\u0026lt;b`)
+}
+
 func TestAKeyIsDrawn(t *testing.T) {
 	s := persistentSketch().swaps("a", 1, 2, 0, 1, model.OK).shows(3, 4, "a").swaps("b", 5, 6, 1, 0, model.Unknown).
 		shows(7, 8, "b")
