@@ -49,6 +49,9 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 			return injection, "", errors.New("no target is running")
 		}
 	}
+	if gone := c.refusingData(); gone != "" && fault.Optional && fault.Kind.Has(run.ErasesData) {
+		return injection, "", fmt.Errorf("%s has not rejoined, so this could erase the last copies of the data", gone)
+	}
 	if err := c.overlap(injection); err != nil {
 		return injection, "", err
 	}

@@ -258,6 +258,16 @@ func (c *roster) exited(node string) bool {
 	return slices.ContainsFunc(c.exits(), func(e run.Exit) bool { return e.Machine == node })
 }
 
+// refusingData returns a member that has exited after it lost its data, and has not been restarted since, or "".
+func (c *roster) refusingData() string {
+	for _, exit := range c.Tolerable.Exits {
+		if c.exited(exit.Machine) {
+			return exit.Machine
+		}
+	}
+	return ""
+}
+
 // mayEnd reports whether a machine's program was terminated, or its node removed from the cluster.
 func (c *roster) mayEnd(node string) bool {
 	wasRemoved := !slices.Contains(c.clients(), node) && !slices.Contains(c.members(), node) && !c.unlisted(node)
