@@ -57,10 +57,10 @@ type acceptances struct {
 }
 
 // add counts a run. Its digest has one incident of each known verdict.
-func (a *acceptances) add(r Result, property verdict.Property) {
+func (a *acceptances) add(r Result, properties ...verdict.Property) {
 	a.runs++
 	for _, v := range r.Verdicts {
-		if v.Property == property {
+		if slices.Contains(properties, v.Property) {
 			a.names = slices.AppendSeq(a.names, maps.Keys(knownfile.Count([]verdict.Verdict{v})))
 		}
 	}
@@ -116,7 +116,7 @@ func (s *sweptVerdict) add(r Result, v verdict.Verdict) {
 	}
 	switch {
 	case v.Known && v.Outcome == verdict.Undecided:
-		s.known.add(r, verdict.Running)
+		s.known.add(r, verdict.Running, verdict.Available)
 	case v.Known:
 		s.known.add(r, v.Property)
 	case !v.AsExpected():

@@ -55,7 +55,7 @@ type Verdict struct {
 	// Incidents group the mismatches of a violated property, the worst kind first and the known ones last.
 	Incidents []Incident `json:"incidents,omitempty"`
 	// Known is set if known failures accept all its incidents, or if it is undecided because a known exit ended the
-	// run.
+	// run, or a known outage withheld its last lists.
 	Known bool `json:"known,omitempty"`
 	// Before holds what preceded the worst case of a missed objective. An incident has its own.
 	Before Before `json:"before,omitzero"`

@@ -28,11 +28,20 @@ func MarkKnown(in history.Input, verdicts []verdict.Verdict) {
 		}
 	}
 	knownExit := verdict.EndedByKnown(r, verdicts)
+	knownOutage := slices.ContainsFunc(verdicts, endsInKnownOutage)
 	for n, v := range verdicts {
-		if knownExit && v.Outcome == verdict.Undecided && v.Cause != verdict.CauseCheckerFailed {
+		endedEarly := knownExit && v.Cause != verdict.CauseCheckerFailed
+		gotNoLists := knownOutage && v.Cause == verdict.CauseUnobserved
+		if v.Outcome == verdict.Undecided && (endedEarly || gotNoLists) {
 			verdicts[n].Known = true
 		}
 	}
+}
+
+// endsInKnownOutage reports whether a verdict says that requests failed to the end, and only by known failures.
+func endsInKnownOutage(v verdict.Verdict) bool {
+	isStuck := func(i verdict.Incident) bool { return i.Kind == verdict.Stuck }
+	return v.Property == verdict.Available && v.Known && slices.ContainsFunc(v.Incidents, isStuck)
 }
 
 // markKnown marks the incidents of one verdict. If some remain, the verdict is then about the worst of those, so that

@@ -92,6 +92,23 @@ func TestOnlyAKnownExitExcusesAnEarlyEnd(t *testing.T) {
 	}
 }
 
+func TestAKnownOutageExcusesOnlyTheListsThatItWithheld(t *testing.T) {
+	isExcused := func(accepted, met verdict.IncidentKind, cause verdict.Cause) bool {
+		var r run.Run
+		r.Known.Failures = []run.KnownFailure{{Name: "tea", Kind: string(accepted), Properties: []string{"available"}}}
+		verdicts := []verdict.Verdict{
+			{Property: verdict.Durable, Outcome: verdict.Undecided, Expected: verdict.Holds, Cause: cause},
+			violation(verdict.Available, rejoin(met, time.Minute)),
+		}
+		incident.MarkKnown(history.Input{Run: r}, verdicts)
+		return verdicts[0].Known
+	}
+	assert.True(t, isExcused(verdict.Stuck, verdict.Stuck, verdict.CauseUnobserved))
+	assert.False(t, isExcused(verdict.Late, verdict.Stuck, verdict.CauseUnobserved), "the outage is not known")
+	assert.False(t, isExcused(verdict.Late, verdict.Late, verdict.CauseUnobserved), "the node answered again")
+	assert.False(t, isExcused(verdict.Stuck, verdict.Stuck, verdict.CauseTooShort))
+}
+
 func TestAKnownFailureCanNeedADiskAndAnEarlierFault(t *testing.T) {
 	r := run.Run{Details: []byte(`{"cluster": {"disk": "strict"}}`)}
 	plan := run.Plan{Injections: []run.Injection{
