@@ -182,8 +182,11 @@ type Promises struct {
 	// Disk is set if nodes write to their disks although Persistent is not set.
 	Disk bool
 	// HaltsOnDiskErrors is set if, by design, a failed disk call stops a replica but not its process, until an operator
-	// restarts that. A search then lets no disk call fail.
+	// restarts that. A search then lets no disk call fail, and a family restarts the node after each.
 	HaltsOnDiskErrors bool
+	// RefusesEmptyMembers is set if a member that has lost its data cannot rejoin until an operator replaces it. The
+	// families then wipe no disk.
+	RefusesEmptyMembers bool
 	// Sync is how long a write may take to reach all nodes. Zero means Nacos's bound.
 	Sync time.Duration
 	// Pushes is set if a watch reports each change within half of Sync. Without it, a subscriber may be late, but

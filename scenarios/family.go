@@ -41,6 +41,8 @@ type Trial struct {
 	Timed func(Timing) Scenario
 	// UsualSizes leaves the smallest sizes out of a member's harsh settings.
 	UsualSizes bool
+	// OutlivesDiskError is set for a branch in which a node must recover from a failed disk call without a restart.
+	OutlivesDiskError bool
 }
 
 // Timing holds the times of a system that size the faults of a member.

@@ -120,7 +120,9 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 		// A restart would hide that a node is stuck. How it continues depends little on its outer callers.
 		if handler := callOf(site) + nearestCallers(site); !isContinuedAt[handler] {
 			isContinuedAt[handler] = true
-			trials = append(trials, survey.trialAt(site, "gets an I/O error", fail, DiskRepair(node), Restart(node)))
+			continued := survey.trialAt(site, "gets an I/O error", fail, DiskRepair(node), Restart(node))
+			continued.OutlivesDiskError = true
+			trials = append(trials, continued)
 		}
 	}
 	return trials
@@ -128,9 +130,10 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 
 // canAimAt reports whether a trial can hit a call of a survey. It cannot if the call ends within a step.
 func (s Scenario) canAimAt(call string, at time.Duration) bool {
+	takesTime := call == "sync" && s.Cluster.Disk == StrictDisk
 	contains := func(step Step) bool {
 		if step.Fault.Kind.Has(run.Terminates) { // the program runs until it first waits
-			return at == step.At && call != "sync"
+			return at == step.At && !takesTime
 		}
 		return step.Fault.Kind.Has(run.DuringWrite) && step.At <= at && at <= step.At+tornWithin
 	}

@@ -124,7 +124,7 @@ func (e expansion) branches(members []outcome) (all []trial) {
 		if !m.Judged || severityOf(m.Result) > knownFailure {
 			continue
 		}
-		branches := e.family.Branches(m.Scenario, m.sites)
+		branches := fit.Branches(e.System.Description, e.family, m.Scenario, m.sites)
 		slices.SortStableFunc(branches, func(a, b scenarios.Trial) int {
 			return cmp.Compare(a.Scenario.ForkTime(m.Scenario), b.Scenario.ForkTime(m.Scenario))
 		})

@@ -61,7 +61,7 @@ func (Registry) Facts() registries.Facts {
 		Promises: registries.Promises{
 			Leads: true, Lease: lease, Slack: 4 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Linearizable: true, Agrees: true, RenewsOnRequest: true, ReplacesLeases: true,
-			TakesLeases: true, Election: time.Second,
+			TakesLeases: true, RefusesEmptyMembers: true, Election: time.Second,
 		},
 		Store: &store.Features{
 			Linearizable: true, Inspects: true, Watches: true, Leases: true, Compacts: true, Transactions: true,

@@ -32,9 +32,13 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 			trial.Scenario = trial.Timed(timingOf(d, trial.Scenario))
 		}
 		var extras []run.Omission
-		if trial.Scenario, extras = withoutExtras(d, trial.Scenario); Skips(d, trial.Scenario) != "" {
+		trial.Scenario, extras = withoutExtras(d, trial.Scenario)
+		cannotRejoin := d.Design.RefusesEmptyMembers && run.AnyHas(trial.Scenario.Plan.Kinds(), run.ErasesData)
+		if cannotRejoin || Skips(d, trial.Scenario) != "" {
 			continue
 		}
+		var untimed []run.Omission
+		trial.Scenario, untimed = withoutWallClockExpiry(d, trial.Scenario)
 		trial.Scenario.Name = f.Name
 		trial.Scenario.Source = f.Source
 		trial.Scenario.Definition = definition
@@ -49,9 +53,18 @@ func Members(d system.Description, f scenarios.Family) (members []Member, _ erro
 			omitted = append(omitted, describeHarshSettings(fitted)...)
 		}
 		trial.Scenario = fitted
-		members = append(members, Member{trial, slices.Concat(ignored, extras, omitted)})
+		members = append(members, Member{trial, slices.Concat(ignored, extras, untimed, omitted)})
 	}
 	return members, nil
+}
+
+// Branches returns the branches of a fitted member that a system can be expected to pass.
+func Branches(
+	d system.Description, f scenarios.Family, member scenarios.Scenario, sites []scenarios.Site,
+) []scenarios.Trial {
+	return slices.DeleteFunc(f.Branches(member, sites), func(branch scenarios.Trial) bool {
+		return branch.OutlivesDiskError && d.Design.HaltsOnDiskErrors
+	})
 }
 
 // definitionOf returns one definition for all members, because a comparison may get any of them for the family.

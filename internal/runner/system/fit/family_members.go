@@ -51,3 +51,14 @@ func withoutExtras(d system.Description, s scenarios.Scenario) (scenarios.Scenar
 	s.Cluster.Accounts = nil
 	return s, omitted(before, s, reasons{"": "muster cannot use that with " + d.Server.Name})
 }
+
+// withoutWallClockExpiry stops a member with silent clients and wrong clocks from judging when instances expire, if the
+// system times that by its wall clock. A deadline keeps the error of the clock that set it, so no tolerance covers it.
+func withoutWallClockExpiry(d system.Description, s scenarios.Scenario) (scenarios.Scenario, []run.Omission) {
+	if !d.HasWeakness(verdict.WallClock) || !SetsClocks(s) || s.Expect[verdict.Expiry] == "" {
+		return s, nil
+	}
+	before := s
+	s.Expect = s.Expect.Without(verdict.Expiry).Without(verdict.NoGhost)
+	return s, omitted(before, s, reasons{"": d.Server.Name + " times expiry by its wall clock, which this run sets"})
+}
