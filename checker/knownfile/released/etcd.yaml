@@ -44,3 +44,40 @@
   kind: wrong
   properties: [running]
   subject: "exit status …, panic: non-positive interval for Ticker.Reset, in time.(*Ticker).Reset()"
+# wal.Create closes the folder after its sync has failed, which overwrites the error. So it returns neither a log nor an
+# error. A stored copy of the tracker had no report.
+- name: etcd#nil-log
+  reason: A new member starts without a log if the sync of its data folder fails, and then panics.
+  kind: wrong
+  properties: [running]
+  subject: >-
+    exit status …, panic: runtime error: invalid memory address or nil pointer dereference, in wal.(*WAL).Close()
+  logged: failed to fsync the parent data directory file
+# The request that carries a snapshot has no timeout, on purpose (rafthttp.NewRoundTripper), and Raft sends that member
+# nothing else meanwhile. If the member loses power after it has read the request, only TCP's keepalive ends the wait,
+# after 30 s. It serves nothing until the next snapshot, and then deletes the first one. A stored copy of the tracker
+# had no report.
+- name: etcd#snapshot-wait
+  reason: A leader waits 30 s for the answer of a member that lost power while it stored a snapshot.
+  kind: late
+  properties: [available]
+  symptoms: [outage]
+  since:
+    faults: [crash, torn-crash, crash-before-call, crash-after-call]
+    on: follower
+    within: 30s
+    shown_by: targets
+    logged: found orphaned .snap.db file
+  at_most: 40s
+- name: etcd#snapshot-wait/stuck
+  reason: The same as etcd#snapshot-wait, if the run ends before the clients have connected again.
+  kind: stuck
+  properties: [available]
+  symptoms: [outage]
+  since:
+    faults: [crash, torn-crash, crash-before-call, crash-after-call]
+    on: follower
+    within: 30s
+    shown_by: targets
+    logged: found orphaned .snap.db file
+  at_most: 40s
