@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
-	"muster/reports/opening"
 )
 
 // accounted returns the verdicts and the figures of a sketch that expects some properties to hold.
@@ -51,7 +49,7 @@ func TestOneFailoverHasOneTime(t *testing.T) {
 	assert.Equal(t, want, *figures.Failovers[0].Write)
 	assert.Equal(t, want, figures.Operations[0].Unavailable.Longest)
 	assert.Equal(t, 2100*time.Millisecond, figures.Paths.Sides[0].Cells[0].Back.After)
-	assert.Contains(t, Tell(s.input(), nil)[1].Text+Tell(s.input(), nil)[0].Text, "from 10.0 s to 12.1 s (2.1 s)")
+	assert.Contains(t, harmsOf(s), "Raft at n1, n2: no write succeeded for 2.1 s, and 8 failed, from 10.0 s to 12.1 s")
 }
 
 func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
@@ -238,23 +236,14 @@ func TestAnInstanceStopsBeingMissingWithItsDeregistration(t *testing.T) {
 	assert.InDelta(t, 11_000, figures.Missing[0].Longest, 100)
 }
 
-func TestWhatTheClocksDid(t *testing.T) {
+func TestWhatHappenedWhileOnlyClocksWereWrong(t *testing.T) {
 	skewed := func() *sketch {
-		return persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindClockFreeze, 10, 90).acceptsWrites("n2", 1, 40)
+		return persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindClockFreeze, 10, 90).acceptsWrites("n2", 1, 40).
+			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99)
 	}
-	for want, s := range map[string]*sketch{
-		"they made no difference to Raft": skewed(),
-		"they made a difference to Raft (lost its leader 1 time, 4 calls failed or slow)": skewed().
-			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 50),
-		"alone they made no difference to Raft; around other faults, any effect stayed within the " +
-			"usual bounds": skewed().fault(run.KindKill, 40, 50).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).
-			acceptsWrites("n2", 42, 99),
-		"alone they made no difference to Raft; around other faults, they may have " +
-			"done harm": skewed().fault(run.KindKill, 40, 0).leadsTerm("n2", 42, 3).failsWrites("n2", 40, 80).
-			acceptsWrites("n2", 80, 99),
-	} {
-		_, figures := s.accounted(t, Available)
-		assert.Equal(t, want, opening.Clocks(*cmp.Or(figures.Account.Clocks, &account.Clocks{})))
-	}
+	_, alone := skewed().accounted(t, Available)
+	assert.Equal(t, []account.ClockEffect{{Path: account.Raft, Troubled: 4, Elections: 1}}, alone.Account.Clocks.Paths)
+	_, beside := skewed().fault(run.KindKill, 40, 50).accounted(t, Available)
+	assert.Equal(t, []account.ClockEffect{{Path: account.Raft}}, beside.Account.Clocks.Paths)
 	assert.Nil(t, Measure(leaderCutOff().input()).Account.Clocks)
 }

@@ -8,7 +8,6 @@ import (
 
 	"muster/checker/facts"
 	"muster/checker/internal/reach"
-	. "muster/checker/verdict"
 	"muster/model/run"
 )
 
@@ -33,22 +32,10 @@ func TestStoriesOfDelays(t *testing.T) {
 		in.Delays = append(in.Delays, delay(5+float64(i)/100, 1, i%7))
 	}
 	in.Delays = append(in.Delays, delay(15.302, 4, 88), delay(30.3, 5, 99))
-	var texts []string
-	// The violation's evidence is the call of the operation that was then delayed.
-	evidence := []Evidence{{T: at(15.3), Text: "a stale read"}}
-	for _, s := range Tell(in, []Verdict{{Outcome: Violated, Evidence: evidence}}) {
-		texts = append(texts, s.Text)
-	}
-	require.Equal(t, []string{
-		"At 15.3 s: a stale read.",
-		"The cause is not clear from this run, which had 2 faults and 300 delays of goroutines by then.",
-		"At 15.3 s: a stale read.",
-		"muster preempted the goroutines of n2 from 5.0 s to 9.1 s. " +
-			"That caused 300 delays at 7 sites, of up to 12 ms.",
-		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect.",
-		"At 15.302 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88.",
-		"At 30.300 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:99.",
-	}, texts)
+	require.Equal(t, "muster preempted the goroutines of n2 from 5.0 s to 9.1 s. "+
+		"muster delayed a goroutine of n2 by 1s at x.go at 10.0 s, which had no effect. "+
+		"At 15.302 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:88. "+
+		"At 30.300 s on n2: a goroutine was delayed 12 ms before `Mutex.Lock()` at store.go:99.", faultsOf(in))
 }
 
 func TestDelayedNodesAreStalled(t *testing.T) {

@@ -210,17 +210,15 @@ func TestFiguresCountASubscriberOnlyWhileItIsThere(t *testing.T) {
 		missing, waits float64
 		says           string
 	}{
-		{"it stays", script(), 95, 100, "not up to date in the end"},
+		{"it stays", script(), 95, 100, "to the end"},
 		{"it hangs up", script().event("s1", model.ClientSilent, 30), 0, 0, ""},
 		{"it is killed", stopped(run.KindKill, 30, 0), 0, 0, ""},
 		{"it stays paused", stopped(run.KindPause, 30, 0), 0, 0, ""},
 		{"it catches up after a pause", stopped(run.KindPause, 90, 150).pushed("s1", 150, bystander), 0, 0, ""},
-		{"it does not", stopped(run.KindPause, 90, 150), 50, 0, "not up to date in the end"},
-		{"a short pause", stopped(run.KindPause, 120, 124), 91, 20, "not up to date in the end"},
-		{"it leaves behind", script().event("s1", model.ClientSilent, 120), 15, 20,
-			"not up to date when last seen at 120.0 s"},
-		{"just before the end", script().event("s1", model.ClientSilent, 198), 93, 98,
-			"not up to date when last seen at 198.0 s"},
+		{"it does not", stopped(run.KindPause, 90, 150), 50, 0, "to the end"},
+		{"a short pause", stopped(run.KindPause, 120, 124), 91, 20, "to the end"},
+		{"it leaves behind", script().event("s1", model.ClientSilent, 120), 15, 20, "to 120.0 s ("},
+		{"just before the end", script().event("s1", model.ClientSilent, 198), 93, 98, "to 198.0 s ("},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			harm := Measure(c.sketch.input()).Harm
@@ -231,7 +229,7 @@ func TestFiguresCountASubscriberOnlyWhileItIsThere(t *testing.T) {
 			}
 			require.InDelta(t, c.waits, waits, 0.2)
 			if table := tableOf(c.sketch); c.says == "" {
-				require.NotContains(t, table, "Subscribers")
+				require.NotContains(t, table, "subscriber")
 			} else {
 				require.Contains(t, table, c.says)
 			}

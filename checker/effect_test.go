@@ -191,12 +191,9 @@ func TestEffectOfCommands(t *testing.T) {
 
 			verdicts := Judge(t.Context(), in, nil) // the other fault's effect is not enough
 			require.Equal(t, c.effect != effective, verdicts[0].Outcome == Undecided, verdicts[0].Reason)
-			var story strings.Builder
-			for _, sentence := range Tell(in, verdicts) {
-				story.WriteString(sentence.Text)
-			}
-			require.Equal(t, c.effect == refuted, strings.Contains(story.String(), "did not take effect"), &story)
-			require.Equal(t, c.effect == assumed, strings.Contains(story.String(), "(assumed)"), &story)
+			faults := faultsOf(in)
+			require.Equal(t, c.effect == refuted, strings.Contains(faults, "did not take effect"), faults)
+			require.Equal(t, c.effect == assumed, strings.Contains(faults, "(assumed)"), faults)
 		})
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/measure"
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/records"
@@ -30,8 +29,6 @@ type Judgement struct {
 
 type verdictsFile struct {
 	Format int `json:"format"`
-	// Story is what happened, in words.
-	Story []story.Sentence `json:"story,omitempty"`
 	// Incidents are those of all verdicts together.
 	Incidents []verdict.Incident `json:"incidents,omitempty"`
 	Verdicts  []verdict.Verdict  `json:"verdicts"`
@@ -39,18 +36,12 @@ type verdictsFile struct {
 
 // WriteVerdicts writes verdicts.json.
 func WriteVerdicts(folder run.Folder, verdicts []verdict.Verdict) error {
-	return WriteStory(folder, nil, verdicts)
-}
-
-// WriteStory is like WriteVerdicts, but also writes the run's story.
-func WriteStory(folder run.Folder, sketch []story.Sentence, verdicts []verdict.Verdict) error {
 	return folder.WriteJSON(run.VerdictsFile,
-		verdictsFile{Format: VerdictsFormat, Story: sketch, Incidents: Incidents(verdicts), Verdicts: verdicts})
+		verdictsFile{Format: VerdictsFormat, Incidents: Incidents(verdicts), Verdicts: verdicts})
 }
 
 // Judged is all that the checkers derive from a run.
 type Judged struct {
-	Story    []story.Sentence
 	Verdicts []verdict.Verdict
 	// Figures are zero if the folder has none.
 	Figures measure.Figures
@@ -59,9 +50,9 @@ type Judged struct {
 // ReadJudged reads verdicts.json and figures.json, or judges the run again if they are outdated. Its error wraps
 // fs.ErrNotExist if the run has no verdicts; any figures are then returned too.
 func ReadJudged(folder run.Folder) (Judged, error) {
-	sentences, verdicts, verdictsErr := ReadStory(folder)
+	verdicts, verdictsErr := ReadStoredVerdicts(folder)
 	figures, figuresErr := ReadFigures(folder)
-	j := Judged{Story: sentences, Verdicts: verdicts, Figures: figures}
+	j := Judged{Verdicts: verdicts, Figures: figures}
 	switch {
 	case verdictsErr != nil:
 		return j, fmt.Errorf("reading a run's verdicts: %w", verdictsErr)
@@ -80,16 +71,16 @@ func ReadVerdicts(folder run.Folder) ([]verdict.Verdict, error) {
 	return j.Verdicts, err
 }
 
-// ReadStory reads verdicts.json as it is stored. Use ReadJudged unless this build has judged the run.
-func ReadStory(folder run.Folder) ([]story.Sentence, []verdict.Verdict, error) {
+// ReadStoredVerdicts reads verdicts.json as it is stored. Use ReadJudged unless this build has judged the run.
+func ReadStoredVerdicts(folder run.Folder) ([]verdict.Verdict, error) {
 	var file verdictsFile
 	if err := folder.ReadJSON(run.VerdictsFile, &file); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := folder.CheckFormat(run.VerdictsFile, file.Format, VerdictsFormat); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return file.Story, file.Verdicts, nil
+	return file.Verdicts, nil
 }
 
 // WriteFigures writes figures.json.
@@ -247,15 +238,15 @@ func judgeAndWrite(
 	if ctx.Err() != nil { // a search that was cut short has left its property undecided
 		return nil, measure.Figures{}, fmt.Errorf("judging %s was interrupted: %w", in.Folder, ctx.Err())
 	}
-	if err := WriteStory(in.Folder, j.Story, j.Verdicts); err != nil {
+	if err := WriteVerdicts(in.Folder, j.Verdicts); err != nil {
 		return nil, measure.Figures{}, err
 	}
 	return j.Verdicts, j.Figures, WriteFigures(in.Folder, j.Figures)
 }
 
-// derive judges and measures a run, and tells its story.
+// derive judges and measures a run.
 func derive(ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome) Judged {
 	indexed := in.indexed()
 	verdicts := judge(ctx, indexed, expected, in.Objectives)
-	return Judged{Verdicts: verdicts, Figures: figuresOf(indexed, verdicts), Story: storyOf(indexed, verdicts)}
+	return Judged{Verdicts: verdicts, Figures: figuresOf(indexed, verdicts)}
 }

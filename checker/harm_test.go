@@ -1,14 +1,16 @@
 package checker
 
 import (
+	"context"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/story"
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 // rejectsPolls adds polls of a node, one in each interval, that are refused at once.
@@ -37,15 +39,23 @@ func (s *sketch) hasSpare(changes ...run.Injection) *sketch {
 	return s
 }
 
-func TestStoryOfWhatClientsSuffered(t *testing.T) {
+// harmsOf judges some properties, and returns a line for each harm.
+func harmsOf(s *sketch, properties ...Property) string {
+	expected := map[Property]Outcome{}
+	for _, p := range properties {
+		expected[p] = Holds
+	}
+	var lines []string
+	for _, h := range derive(context.Background(), s.input(), expected).Figures.Account.Harms {
+		lines = append(lines, opening.Harm(h))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestWhatClientsSuffered(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
 	both := func() *sketch { return ephemeralSketch(60).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1) }
-	expires := func(s *sketch, t float64, node string, i model.Instance) *sketch {
-		return s.logs(t, node, run.EventInstanceExpired, map[string]any{
-			"service": s.service.String(), "instance": i.Key().String(), "silent_ms": 31_000.0,
-		})
-	}
-	paused := expires(expires(both(), 45, "n1", a), 45, "n2", b).pausesClients(15, 55).
+	paused := both().pausesClients(15, 55).
 		allObserve(2, 15, a, b).allObserve(55, 56).allObserve(56, 60, a, b).
 		reads("e1", "n1", model.ReadLocal, 55.2, 55.3)
 	for range 6 { // in flight when the pause began
@@ -78,67 +88,56 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			`No observer's poll of n3 succeeded from 30.0 s to 59.0 s (never recovered): ` +
-				`the error at n3 was "no reason given" (30 calls).`,
+			"Distro at n3: test calls failed over 29 s, from 30.0 s to the end (not allowed).",
 		},
 		"a member that never answers": {
 			silent("n2").hasSpare(),
-			`No observer's poll of n2 succeeded from 2.0 s to 59.0 s (never recovered): ` +
-				`the error at n2 was "no reason given" (58 calls).`,
+			"Distro at n2: test calls failed over 57 s, from 2.0 s to the end (not allowed).",
 		},
 		"clients that were paused": {
 			paused,
-			"2 instances expired at 45.0 s on n1 and n2, after up to 31.0 s without a heartbeat. " +
-				"All were back by 56.0 s. " +
-				"From 55.0 s to 56.0 s, both live instances were missing at n1, n2 and n3, for up to 1.0 s. " +
-				"Clients were given empty lists at 55.3 s, in 1 look-up. 1 look-up by e1 got such a list. " +
-				"3 of 9 calls succeeded.",
+			"Distro at all nodes: 2 live instances were missing for up to 1.0 s, from 55.0 s to 56.0 s",
 		},
 		"an empty push": {
 			subscribed,
-			"From 20.0 s to 24.0 s, both live instances were missing at subscriber s1, for up to 4.0 s. " +
-				"Clients were given empty lists at 20.0 s, in 1 push. Every call succeeded (2 in total).",
+			"Distro at subscriber s1: 2 live instances were missing for up to 4.0 s, from 20.0 s to 24.0 s",
 		},
 		"nodes that lack different instances": {
 			both().allObserve(2, 20, a, b).observes("n1", 20, 23).observes("n2", 20, 22, a).observes("n3", 20, 60, b).
 				observes("n1", 23, 60, a, b).observes("n2", 22, 60, a, b),
-			"From 20.0 s until the end, both live instances were missing, for up to 39.5 s: 2 at n1; " +
-				"1 each at n2 and n3. At the end, 1 was still affected. Every call succeeded (2 in total).",
+			"Distro at n3: 1 live instance was missing for up to 40 s, from 20.0 s to the end\n" +
+				"Distro at n1, n2: 2 live instances were missing for up to 3.0 s, from 20.0 s to 23.0 s",
 		},
 		"a client that tried to leave": {
 			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 20, a, b).allObserve(20, 60,
 				a),
-			"No list lacked a live ephemeral instance (of 2). 2 of 3 calls succeeded.",
+			"Distro at n1: 1 write failed over 0.1 s, from 19.0 s to 19.1 s",
 		},
 		"an instance that outlives its deregistration": {
 			both().deregisters("e2", b, 19, 19.1).allObserve(2, 20, a, b).observes("n2", 20, 30, a, b).
 				observes("n2", 30, 60, a),
-			"From 19.1 s to 30.0 s, 1 deregistered instance was still listed at n2, for up to 10.9 s. " +
-				"It belongs to e2. No list lacked a live ephemeral instance (of 2). Every call succeeded (3 in total).",
+			"Distro at n2: 1 dead instance was still listed for up to 11 s, from 19.1 s to 30.0 s",
 		},
 		"a gap without lists": {
 			both().observes("n1", 2, 10, a, b).observes("n1", 10, 12, a).observes("n1", 40, 60, a, b),
-			"From 10.0 s to 11.5 s, 1 of 2 live instances was missing at n1, for up to 1.5 s. It belongs to e2. " +
-				"Every call succeeded (2 in total).",
+			"Distro at n1: 1 live instance was missing for up to 1.5 s, from 10.0 s to 11.5 s",
 		},
 		"many episodes": {
 			flapping,
-			"From 25.0 s to 29.0 s, 1 live instance was missing at n1, for up to 4.0 s. It belongs to e1. " +
-				"From 55.0 s to 58.0 s, 1 live instance was missing at n1, for up to 3.0 s. It belongs to e1. " +
-				"From 70.0 s to 72.0 s, 1 live instance was missing at n1, for up to 2.0 s. It belongs to e1. " +
-				"Live instances were also missing in 2 lesser episodes between 10.0 s and 41.0 s. " +
-				"Every call succeeded (1 in total).",
+			"Distro at n1: 1 live instance was missing for up to 4.0 s, from 25.0 s to 29.0 s\n" +
+				"Distro at n1: 1 live instance was missing for up to 3.0 s, from 55.0 s to 58.0 s\n" +
+				"Distro at n1: 1 live instance was missing for up to 2.0 s, from 70.0 s to 72.0 s\n" +
+				"Distro at n1: 1 live instance was missing for up to 1.0 s, from 10.0 s to 11.0 s\n" +
+				"Distro at n1: 1 live instance was missing for up to 1.0 s, from 40.0 s to 41.0 s",
 		},
 		"an outage that only polls show": {
 			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
-			`No observer's poll of n2 succeeded from 20.0 s to 30.0 s (10.0 s): ` +
-				`the error at n2 was "no reason given" (20 calls).`,
+			"Distro at n2: test calls failed over 9.5 s, from 20.0 s to 29.5 s",
 		},
 		"an outage of all nodes": {
 			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
-			`No observer's poll succeeded from 20.0 s to 30.0 s (10.0 s): ` +
-				`the error at n1 and n2 was "no reason given" (20 calls).`,
+			"Distro at n1, n2: no test look-up succeeded for 10 s, from 20.0 s to 30.0 s",
 		},
 		"hardly any calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60), "",
@@ -148,8 +147,7 @@ func TestStoryOfWhatClientsSuffered(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want,
-				partOf(c.sketch, OneLeader, func(s story.Sentence) bool { return s.About == story.AboutClients }))
+			require.Equal(t, c.want, strings.ReplaceAll(harmsOf(c.sketch), " (not checked).", ""))
 		})
 	}
 	figures := Measure(paused.input())

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/story"
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -364,51 +363,13 @@ func TestWrongListsRecordWhenTheyBegan(t *testing.T) {
 	require.Equal(t, []float64{17_000, 58_010, 80_010}, []float64{wrong[0].Since, wrong[0].From, wrong[0].To})
 }
 
-func TestTheStoryExplainsWhatNobodyExpects(t *testing.T) {
-	a, b := instance(1, "1"), instance(2, "1")
-	// n1 is down from 20 s to 60 s, and refuses its polls.
-	down := func(leader string) *sketch {
-		return ephemeralSketch(100).registers("e1", a, 1, 1.1).becomes(0.5, leader, "leader").
-			fault(run.KindKill, 20, 60).rejectsPolls("n1", 20, 60, 0.5).observes("n1", 60, 100, a)
-	}
-	flapping := ephemeralSketch(100).registers("e1", a, 1, 1.1)
-	flapping.in.Run.Details = []byte(`{"load": {"beat_interval_ns": 20000000000}}`)
-	for from := 2.0; from < 80; from += 20 {
-		flapping.observes("n1", from, from+15, a).observes("n1", from+15, from+20, sick(a))
-	}
-	canceled := ephemeralSketch(60).registers("e1", a, 1, 1.1).fault(run.KindIsolate, 20, 50)
-	canceled.records = append(canceled.records, model.Record{
-		T: at(24.5), Client: "s1", Phase: model.Event, Call: model.ClientUnserved, Node: "n1",
-		Service: canceled.service, Error: "no leader",
-	})
-	for want, s := range map[string]*sketch{
-		`Subscriptions of s1 failed 1 time at 24.5 s, first at n1 with "no leader".`: canceled,
-		"The leader n2 was deposed at 61.3 s, 1.3 s after n1 returned, and n3 was elected at 62.8 s (1.5 s without a " +
-			"leader).": down("n2").observes("n2", 2, 100, a).
-			becomes(61.3, "n2", "follower").becomes(62.8, "n3", "leader"),
-		"The cluster lost its leader n1 at 20.0 s, and n2 was elected at 23.0 s": down("n1").observes("n2", 2, 100, a).
-			becomes(23, "n2", "leader"),
-		"The instance of e2 stayed listed for 31.0 s after the client's last sign of life (17.0 s to 48.0 s), and as " +
-			"healthy for 16.0 s.": down("n2").registers("e2", b, 1, 1.1).
-			heartbeats("e2", b, 2, 17).event("e2", model.ClientSilent, 20).
-			observes("n2", 2, 33, a, b).observes("n2", 33, 48, a, sick(b)).observes("n2", 48, 100, a),
-		"From 17.0 s to 22.0 s, 1 live instance was listed as unhealthy at n1, for up to 5.0 s. " +
-			"Clients send a heartbeat only every 20 s, and nodes " +
-			"mark an instance as unhealthy after 15 s without one.": flapping.observes("n1", 82, 90, a),
-		"n1 was paused from 20.0 s to 20.1 s.": ephemeralSketch(60).registers("e1", a, 1, 1.1).
-			fault(run.KindPause, 20, 20.1).allObserve(2, 60, a),
-	} {
-		require.Contains(t, partOf(s, OneLeader, func(story.Sentence) bool { return true }), want)
-	}
-}
-
 func TestAViolationHidesNoMissingInstance(t *testing.T) {
 	a := instance(1, "1")
 	s := ephemeralSketch(200).registers("e1", a, 1, 1.1).heartbeats("e1", a, 2, 199).
 		onLinks(run.KindIsolate, 60, 150, "n3", "n1", "n2").observes("n1", 2, 200, a).
 		observes("n3", 2, 30, a).observes("n3", 30, 35, sick(a)).observes("n3", 35, 95, a).observes("n3", 95, 150).
 		observes("n3", 150, 200, a)
-	summary := partOf(s, NoLoss, func(s story.Sentence) bool { return s.About == story.AboutSummary })
-	require.Regexp(t, `^From 30.0 s to 35.0 s, .* unhealthy`, summary)
+	require.Regexp(t, `^Distro at n3: 1 live instance was marked unhealthy .* from 30.0 s to 35.0 s \(not allowed\)`,
+		harmsOf(s, NoLoss))
 	require.Contains(t, tableOf(s), "1 missing instance for up to 55 s")
 }

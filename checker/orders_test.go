@@ -12,9 +12,10 @@ import (
 func TestAWriteStillUnderWayIsNotBlamed(t *testing.T) {
 	s := persistentSketch().registers("a", instance(1, "1"), 10, 11).registers("b", instance(1, "2"), 12, 13).
 		registers("d", instance(1, "3"), 13.5, 18).reads("c", "n1", model.ReadLinearizable, 14, 15, instance(1, "1"))
-	text := narrativeOf(s, Linearizable)
-	require.Contains(t, text, "acknowledged b's registration")
-	require.Contains(t, text, "The list that n1 returned to c at 15.0 s had another version of it.")
+	evidence := s.judged(t, Linearizable).Evidence[0]
+	require.Equal(t, "c", evidence.Client)
+	require.Contains(t, evidence.Orders, " by b ")
+	require.NotContains(t, evidence.Orders, " by d ")
 }
 
 // Two deregistrations cannot explain an instance that disappears three times. Only the search finds that.

@@ -59,16 +59,16 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 		{"the ends lead in turn", takesTurns(persistent()).recovers("n3", write, 61, 71).promising(),
 			Violated, "at n3"},
 		{"writes of services fail", ephemeral().failsEach("n2", model.CreateService, 50, 60).promising(), Holds,
-			"not checked: 11 calls failed at n2"},
+			"not checked: calls failed at n2"},
 		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
-			"not checked: 11 Raft writes failed at n2 over 11 s"},
+			"not checked: Raft writes failed at n2"},
 		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Undecided,
-			"not checked: 11 Raft writes failed at n2"},
+			"not checked: Raft writes failed at n2"},
 		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
-			"not checked: 112 Distro writes failed at n2 and n3 over 101 s"},
+			"not checked: Distro writes failed at n2 and n3"},
 		{"a single failure elsewhere", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 60), Holds,
-			"not checked: 101 Distro writes failed at n2 over 101 s"},
-		{"and flaps by steps", bySteps().recovers("n2", write, 50, 150), Holds, "not checked: 101 Distro writes"},
+			"not checked: Distro writes failed at n2"},
+		{"and flaps by steps", bySteps().recovers("n2", write, 50, 150), Holds, "not checked: Distro writes"},
 	})
 }
 

@@ -13,11 +13,12 @@ import (
 	"muster/reports/opening"
 )
 
-// tableOf returns the caption of a sketch's table, and a line for its head and each row, and its footer.
+// tableOf returns a sketch's faults, the caption of its table, a line for its head and each row, and its other harms.
 func tableOf(s *sketch) string {
 	in := s.input()
-	table := opening.Of(in.Run, Measure(in).Paths)
-	text := table.Caption() + "\n" + strings.Join(table.Head, " | ") + "\n"
+	figures := Measure(in)
+	table := opening.Of(in.Run, figures.Paths, figures.Account, 8)
+	text := strings.Join(table.Faults, " ") + "\n" + table.Caption + "\n" + strings.Join(table.Head, " | ") + "\n"
 	for _, row := range table.Rows {
 		text += row.Name
 		for _, cell := range row.Cells {
@@ -25,7 +26,7 @@ func tableOf(s *sketch) string {
 		}
 		text += "\n"
 	}
-	return text + table.Footer
+	return text + strings.Join(table.Also, "\n")
 }
 
 // callsOften sends a call to a node twice a second. Each takes 0.1 s.
@@ -106,8 +107,8 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 		"an update replaces": {updates(run.Traits{UpdateReplaces: true}), "Distro (AP) | \nwrites | 2 of 12 failed"},
 		"one path":           {updates(run.Traits{Watches: true}), "all nodes\nwrites | 2 of 12 failed"},
-		"the worst period":   {twoKills(), "The worst of 2 periods with faults was from 10.0 s to 20.0 s."},
-		"the other faults":   {twoKills(), "At other times: n3 was killed at 40.0 s"},
+		"the worst period":   {twoKills(), "the worst of 2 periods with faults, from 10.0 s to 20.0 s."},
+		"the other faults":   {twoKills(), "n3 was killed at 40.0 s"},
 		"a good end after the worst period": {
 			twoKills().acceptsWrites("n3", 51, 60), "After the last fault, all members served again.",
 		},
@@ -162,7 +163,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
 				failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 40).failsWrites("n2", 40, 43).
 				acceptsWrites("n2", 43, 97).acceptsWrites("n1", 20, 40).acceptsWrites("n3", 51, 60),
-			"Stopped at all nodes: Raft writes for 3.1 s from 40.0 s.",
+			"Raft at n2: 6 writes failed over 2.6 s, from 40.0 s to 42.6 s",
 		},
 		"a cut outlasts another fault": {
 			failedOver().fault(run.KindPause, 12, 13).on("n3"), "from 13.0 s to 30.0 s.",
@@ -201,7 +202,6 @@ func TestALullMakesNoOutage(t *testing.T) {
 
 func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
 	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
-	assert.Contains(t, fmt.Sprint(Tell(s.input(), nil)), "No persistent write succeeded from 15.0 s to 72.1 s")
 	assert.Equal(t, []measure.Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
 	assert.Contains(t, tableOf(s), "stopped for 57 s (only n1 tried)")
 }

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -61,8 +60,8 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 			if c.node || name == "the clients stop within the bound" {
 				assert.NotEqual(t, Holds, c.sketch.judged(t, Available).Outcome)
 			}
-			story := fmt.Sprint(Tell(c.sketch.input(), nil))
-			assert.Equal(t, c.cluster, strings.Contains(story, "never recovered"), story)
+			table := tableOf(c.sketch)
+			assert.Equal(t, c.node, strings.Contains(table, "never recovered"), table)
 		})
 	}
 }

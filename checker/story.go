@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"cmp"
 	"slices"
 
 	"muster/checker/facts"
@@ -12,77 +11,18 @@ import (
 	"muster/checker/measure"
 	"muster/checker/story"
 	"muster/checker/verdict"
-	"muster/model"
 )
 
-// This file gathers the input of package story, which writes stories and advice.
+// This file gathers the input of package story, which describes faults and gives advice.
 
-// Tell returns the story of a run, in these parts:
-//
-//  1. If a property is violated, a summary of up to three sentences: what was wrong, and what preceded it.
-//  2. The best evidence of each violated property, with the life of the instance that shows it.
-//  3. All that clients suffered: instances that expired, lists that were wrong or empty, outages with their causes,
-//     elections, and how long dead instances stayed listed. This includes what a fault or a tolerance excuses.
-//  4. The failed calls, by cause.
-//  5. What happened to the nodes that were wrong, unless all were.
-//  6. The other faults, operations and elections.
-//
-// In a run with applications, the lists are those of the providers and consumers, and a violation says who is at fault.
-// Each sentence about muster's own clients says so. The events end with the start and the end of the last provider.
-func Tell(in Input, verdicts []verdict.Verdict) []story.Sentence {
-	return storyOf(in.indexed(), verdicts)
-}
-
-func storyOf(in history.Input, verdicts []verdict.Verdict) []story.Sentence {
-	var violations []story.Violation
-	for _, v := range verdicts {
-		if v.Outcome == verdict.Violated && len(v.Evidence) > 0 && v.Objective == nil {
-			violations = append(violations, story.Violation{
-				Property: v.Property, Evidence: v.Evidence, Unexpected: !v.AsExpected(), Blamed: blamedIn(v),
-			})
-		}
-	}
-	load, _ := in.Load()
-	ofRollCall := func(v story.Violation) bool {
-		return slices.ContainsFunc(v.Evidence, func(e verdict.Evidence) bool {
-			return model.OfRollCall(e.Client, *cmp.Or(e.Service, &model.Service{}))
-		})
-	}
-	outages := measure.WithStandings(in, verdicts)
-	if !slices.ContainsFunc(violations, ofRollCall) {
-		in = in.Measured()
-	}
-	return story.Write(story.Input{
-		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays,
-		Bounds: storyBounds(in.Bounds), End: in.End(), Members: in.LastMembers(),
-		BoundsFor:  func(actions []facts.Action) story.Bounds { return storyBounds(reach.Of(in).BoundsFor(actions)) },
-		Operations: in.Operations(), Outages: outages, Routine: in.Routine(), Design: in.Design(),
-		Ephemeral: in.Record(true), Persistent: in.Record(false), Lists: measure.Followed(in),
-		Vacancies: measure.LeaderlessPeriods(in), HeartbeatInterval: load.BeatInterval,
-		VoterChanges: reach.Of(in).VoterChanges, Settings: in.Scenario().Cluster.Settings,
-		Request: in.Scenario().Applications.Request,
-	}, violations)
-}
-
-// figuresOf returns the figures of a run, with the story's sentences about the faults of their table.
+// figuresOf returns the figures of a run, with the sentences about its faults.
 func figuresOf(in history.Input, verdicts []verdict.Verdict) measure.Figures {
 	f := measure.Measure(in, verdicts)
-	f.Paths.Faults, f.Paths.OtherFaults = story.FaultsDuring(story.Input{
-		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Bounds: storyBounds(in.Bounds),
-		End: in.End(), Routine: in.Routine(),
+	f.Paths.Faults, f.Paths.OtherFaults = story.Faults(story.Input{
+		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Delays: in.Delays, End: in.End(),
+		Routine: in.Routine(),
 	}, f.Paths.Sides[0].Span())
 	return f
-}
-
-// blamedIn returns the incident of a verdict's best evidence, if it says who is at fault.
-func blamedIn(v verdict.Verdict) *verdict.Incident {
-	best := v.Evidence[0]
-	for _, i := range v.Incidents {
-		if i.AtFault != "" && i.Evidence.T == best.T && i.Evidence.Node == best.Node {
-			return &i
-		}
-	}
-	return nil
 }
 
 // addPrecedents sets the Before of each incident and missed objective.

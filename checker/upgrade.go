@@ -57,9 +57,6 @@ func (j Judged) upgraded(folder run.Folder) Judged {
 		return derive(context.Background(), in, expected)
 	}
 	// Only the test can judge its run, so its verdicts stand.
-	if len(j.Story) == 0 {
-		j.Story = storyOf(indexed, j.Verdicts)
-	}
 	hadImpacts := len(j.Figures.Impacts) > 0
 	j.Figures = figuresOf(indexed, onlyAvailable(indexed))
 	if !hadImpacts { // they describe the clients of a registry

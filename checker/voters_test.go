@@ -9,7 +9,6 @@ import (
 
 	"muster/checker/internal/reach"
 	"muster/checker/measure"
-	"muster/checker/story"
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -86,8 +85,6 @@ func TestALostVoteExplainsTheOutage(t *testing.T) {
 	require.Contains(t, s.judged(t, Durable).Reason, "of 2 voters, because n3 lost its vote at 30.0 s")
 
 	const why = "n3 lost its vote at 30.0 s, so n2 and n3 could not elect a leader: only n1 and n2 could vote."
-	require.Contains(t, partOf(s, OneLeader, func(s story.Sentence) bool { return s.About == story.AboutClients }), why)
-	require.Contains(t, partOf(s, OneLeader, aboutEvents), "n1 removed n3 from the voters at 30.0 s.")
 	s.in.Objectives = measure.Objectives{WriteOutage: new(time.Minute), Leaderless: new(time.Minute)}
 	for _, v := range Judge(t.Context(), s.input(), nil)[1:] {
 		require.Equal(t, why, v.Before.Events[0].Text, v.Property)

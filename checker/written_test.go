@@ -1,13 +1,9 @@
 package checker
 
 import (
-	"slices"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
-	"muster/checker/story"
 	. "muster/checker/verdict"
 	"muster/model"
 )
@@ -198,13 +194,4 @@ func TestScoped(t *testing.T) {
 			Violated, "nobody had registered"},
 		{"a service leaks", elsewhere().listsServices(20, "jobs"), Violated, "DEFAULT_GROUP/jobs, to which nobody"},
 	})
-}
-
-func TestTheStoryOfALeakIsItsEvidence(t *testing.T) {
-	a := with(instance(1, "1"))
-	s := provides(50, a).pushed("s1", 20, with(a, weighing(7)))
-	sketch := Tell(s.input(), []Verdict{s.judged(t, Scoped)})
-	require.Equal(t, "At 20.0 s: s1 was pushed 10.0.0.1:80#DEFAULT in public/DEFAULT_GROUP/ephemeral-1, "+
-		"but nobody had given it the weight 7 there.",
-		sketch[slices.IndexFunc(sketch, func(s story.Sentence) bool { return s.Property == Scoped })].Text)
 }

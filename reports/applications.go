@@ -91,14 +91,6 @@ var figuresOfLists = []verdict.Property{
 var figuresOfApplications = slices.Concat(figuresOfLists,
 	[]verdict.Property{"failed_calls", "request_outage", "request_latency"})
 
-// describedBy returns what an impact describes in a run with applications.
-func describedBy(impact verdict.Property) string {
-	if slices.Contains(figuresOfApplications, impact) {
-		return "the applications"
-	}
-	return "the nodes"
-}
-
 // isShownByApplications reports whether the lanes of applications show a property best.
 func isShownByApplications(property verdict.Property) bool {
 	judges := []verdict.Property{verdict.Listed, verdict.Pushed, verdict.Served}

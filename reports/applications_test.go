@@ -145,8 +145,7 @@ func TestThePageDescribesApplications(t *testing.T) {
 		"applications":   {"shop", "muster's own client, in place of a provider", "./front " + markup},
 		"incidents":      {"At fault: the consumer's library"},
 		"verdict-pushed": {"Goroutines that were blocked for good", "library.reload(...)"},
-		"described":      {"providers (muster's own client stands in)", "./front " + markup, "own small load"},
-		"impacts":        {"at consumers", "the applications"},
+		"paths":          {"at consumer1: 1 dead instance was still listed", "muster's own clients"},
 	} {
 		for _, text := range texts {
 			assert.Contains(t, textOf(byID(t, root, id)), text, id)

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -34,7 +33,7 @@ func (r Result) brief() brief.Brief {
 		b.Outcome = nothingChecked
 	}
 	if r.Tally != nil && !r.isPassedFamily() {
-		b.Notes = append(b.Notes, brief.Note{Label: "tried", Text: r.Run.Claim, IsResult: true},
+		b.Notes = append(b.Notes, brief.Note{Label: "tried", Text: r.Run.Claim},
 			brief.Note{Label: "family", Text: r.Tally.String()})
 	}
 	b.Notes = append(b.Notes, caveats(r)...)
@@ -51,12 +50,6 @@ func (r Result) brief() brief.Brief {
 // title names the run: "calm [registry: etcd@3.6.16] seed 1".
 func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
 
-// screen returns a brief of the run for a terminal, with its report and the next command. room is as in
-// ScreenWithin.
-func (r Result) screen(room int, title string, b brief.Brief) string {
-	return strings.Join(b.ScreenWithin(room, title, r.lastRows(b)...), "\n") + "\n"
-}
-
 // lastRows returns the path of the report, and the next command if anything went wrong.
 func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	if r.Folder != "" {
@@ -71,18 +64,18 @@ func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
 // what to run next. An empty title stands for the run's own. The notes precede the last two lines.
 func (r Result) Screen(title string, notes ...string) string {
-	return r.ScreenWithin(math.MaxInt, title, notes...)
-}
-
-// ScreenWithin is like Screen, if there is room for only some lines. It may always use as many as one incident needs.
-func (r Result) ScreenWithin(room int, title string, notes ...string) string {
 	b := r.brief()
 	for _, note := range notes {
 		if note != "" {
 			b.Notes = append(b.Notes, brief.Note{Text: note})
 		}
 	}
-	return r.screen(room, cmp.Or(title, r.title()), b)
+	return r.screen(cmp.Or(title, r.title()), b)
+}
+
+// screen returns a brief of the run for a terminal, with its report and the next command.
+func (r Result) screen(title string, b brief.Brief) string {
+	return strings.Join(b.Screen(title, r.lastRows(b)...), "\n") + "\n"
 }
 
 // briefOf returns the brief of one verdict.
@@ -153,8 +146,8 @@ func screens(results []Result) (text string) {
 	return text
 }
 
-// maxListedIncidents limits the incidents on a page. verdicts.json has all.
-const maxListedIncidents = 50
+// A page limits the incidents and the harms. verdicts.json and figures.json have all.
+const maxListedIncidents, maxListedHarms = 50, 500
 
 // shownBrief is a brief with what else the page says of a run's incidents.
 type shownBrief struct {
@@ -164,18 +157,15 @@ type shownBrief struct {
 	// Incidents are all but the Unlisted ones.
 	Incidents []verdict.Incident
 	Unlisted  int
-	// Complete is set if the brief replaces the summary of the story. That of a Go test lacks the faults.
-	Complete bool
 }
 
 func (r Result) showBrief() shownBrief {
 	all := checker.Incidents(r.Verdicts)
 	listed := min(len(all), maxListedIncidents)
 	shown := shownBrief{Incidents: all[:listed], Unlisted: len(all) - listed}
-	if r.Judged {
-		shown.Brief = brief.Of(r.Run, r.Verdicts)
-	}
-	shown.Complete = len(shown.Items) > 0 && !r.fromTest()
+	inside := r
+	inside.Folder = "" // the page's paths are relative to its folder
+	shown.Brief = inside.wholeBrief(maxListedHarms)
 	if brief.Explainable(r.Run, r.Verdicts) {
 		shown.Next = brief.Next(r.Folder, r.Run, r.Verdicts)
 	}

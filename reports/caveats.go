@@ -16,7 +16,7 @@ import (
 	"muster/reports/opening"
 )
 
-// This file has the notes without which a result would look better than it is. No screen drops or joins them.
+// This file has the notes without which a result would look better than it is.
 
 // caveats says what some runs have assumed, have not checked, have allowed, and have not observed.
 func caveats(results ...Result) []brief.Note {
@@ -29,9 +29,6 @@ func caveats(results ...Result) []brief.Note {
 		{Label: verdict.Allowed, Text: excusedRequests(results, "in the plan", inPlan)},
 		{Label: verdict.Allowed, Text: excusedRequests(results, "before and after the plan", outsidePlan)},
 		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
-	}
-	for i := range notes {
-		notes[i].IsResult = true
 	}
 	return slices.DeleteFunc(notes, func(n brief.Note) bool { return n.Text == "" })
 }
@@ -136,7 +133,7 @@ func excuses(results []Result) string {
 		} else if results[0].failed() { // the same lists may violate another property
 			details += " of " + words.ListOf(u.properties)
 		}
-		if u.longest > 0 {
+		if u.longest > 0 && len(results) > 1 { // the harms of a single run have the times
 			details += ", up to " + opening.Length(u.longest)
 		}
 		texts = append(texts, fmt.Sprintf("%s (%s)", name, details))
@@ -165,13 +162,4 @@ func excusedRequests(results []Result, part string, count func(verdict.Exemption
 		names = append(names, fmt.Sprintf("%s (%d)", name, counts[name]))
 	}
 	return fmt.Sprintf("%s %s, by %s", words.Counted(total, "failed request"), part, strings.Join(names, ", "))
-}
-
-// clockNotes says what wrong clocks did in a run, if it had any.
-func (r Result) clockNotes() []brief.Note {
-	a := r.Figures.Account
-	if a == nil || a.Clocks == nil || len(a.Clocks.Paths) == 0 {
-		return nil
-	}
-	return []brief.Note{{Label: "wrong clocks", Text: opening.Clocks(*a.Clocks), IsResult: true}}
 }

@@ -48,10 +48,10 @@ func TestARegressionSaysItsHarmItsLineAndItsCommandInEveryFormat(t *testing.T) {
 	rows := contrastOf(base, changed).Table.Rows
 	require.NotEmpty(t, rows)
 	worst := rows[0].Cells
-	require.Equal(t, "Raft (CP) writes", strings.Split(rows[0].Name, ",")[0], rows)
+	require.Equal(t, "Raft writes stopped", rows[0].Name, rows)
 	require.Empty(t, contrastOf(changed, base).Table.Rows, "an improvement is no harm")
-	require.Contains(t, cellsOf(t, base), worst[0], "it quotes the run's own table")
-	require.Contains(t, cellsOf(t, changed), worst[1])
+	require.Contains(t, harmsIn(t, base), worst[0].Text, "it quotes the run's own harms")
+	require.Contains(t, harmsIn(t, changed), worst[1].Text)
 	for _, output := range outputs {
 		require.NotContains(t, output, "Regression 2")
 		rest := output
@@ -71,13 +71,13 @@ func contrastOf(base, changed run.Folder) beforeAndAfter {
 	return readBeforeAndAfter(regression.Finding{BaseFolder: base, Folder: changed})
 }
 
-func cellsOf(t *testing.T, folder run.Folder) (cells []opening.Cell) {
+func harmsIn(t *testing.T, folder run.Folder) (texts []string) {
 	r, err := ReadResult(folder)
 	require.NoError(t, err)
-	for _, row := range r.table().Rows {
-		cells = append(cells, row.Cells...)
+	for _, h := range r.Figures.Account.Harms {
+		texts = append(texts, opening.WhatOf(h))
 	}
-	return cells
+	return texts
 }
 
 func TestOnlyWhatWasKeptIsContrasted(t *testing.T) {

@@ -10,13 +10,14 @@
 //
 //	a new row in the table of a run                the steps at Rows in checker/account/design.go
 //	the words in that table's cells                reports/opening/cell.go
+//	the sentence about a harm                      reports/opening/harms.go
 //	the rest of a run's screen in a terminal       reports/brief/brief.go
 //	the list of many runs in a terminal            table.go
 //	a section of a run's page                      run.go, templates/run.html
 //	the picture at the top of that page            overview.go, plots/overview.go
 //	another plot, drawn with gonum/plot            pictures.go, and a file in reports/plots
 //	the interactive timeline                       timeline.go, reports/timeline
-//	a sentence of a run's story                    checker/story/story.go
+//	the sentence about a fault                     checker/story/faults.go
 //	the report of a comparison                     comparison.go; checker/regression decides
 //	JUnit and Markdown                             junit.go, markdown.go
 //

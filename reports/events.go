@@ -44,11 +44,31 @@ func (s *shownRun) tables() (members, events []shownEvent, leftOut int) {
 			events = append(events, row)
 		}
 	}
-	if len(events) > eventsShown {
-		leftOut = len(events) - eventsShown
-		events = events[:eventsShown]
+	shown := thinned(events)
+	return members, shown, len(events) - len(shown)
+}
+
+// thinned returns about eventsShown of some events, over all of their time. Each name gets an equal share of the rows
+// that rarer names leave.
+func thinned(events []shownEvent) []shownEvent {
+	counts := map[string]int{}
+	for _, e := range events {
+		counts[e.Name]++
 	}
-	return members, events, leftOut
+	share, room, names := len(events), eventsShown, len(counts)
+	for _, count := range slices.Sorted(maps.Values(counts)) {
+		if count*names > room {
+			share = max(1, room/names)
+			break
+		}
+		room -= count
+		names--
+	}
+	seen := map[string]int{}
+	return slices.DeleteFunc(events, func(e shownEvent) bool {
+		seen[e.Name]++
+		return seen[e.Name]*share%counts[e.Name] >= share
+	})
 }
 
 // notable reports whether a log line's message is one of the stable names, such as "raft.state", and not a sentence.

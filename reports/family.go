@@ -31,7 +31,6 @@ func (r Result) asFamily() Result {
 		r.Run.Claim = r.Tally.Claim
 		r.Run.Cost = run.Cost{}
 		r.Figures = measure.Figures{Format: r.Figures.Format}
-		r.Story = nil
 		r.Omitted = slices.DeleteFunc(r.Omitted, func(o run.Omission) bool { return o.Kind == run.NotInjected })
 	}
 	return r

@@ -16,7 +16,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/measure"
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -94,12 +93,7 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 		writeJSONLines(t, folder, filepath.Join(run.LogsFolder, node+".jsonl"), f.log(i))
 	}
 	writeJSONLines(t, folder, run.ClocksFile, f.clocks())
-	sentences := once(t, &told, []any{f.historyKey(), f.run(), f.verdicts}, func() []story.Sentence {
-		in, _, err := checker.ReadInput(folder)
-		require.NoError(t, err)
-		return checker.Tell(in, f.verdicts)
-	})
-	require.NoError(t, checker.WriteStory(folder, sentences, f.verdicts))
+	require.NoError(t, checker.WriteVerdicts(folder, f.verdicts))
 	require.NoError(t, checker.WriteFigures(folder, once(t, &measured, []any{f.historyKey(), f.run()},
 		func() measure.Figures {
 			in, _, err := checker.ReadInput(folder)
@@ -114,8 +108,8 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 // historyKey returns the fields that the history and the logs depend on.
 func (f fixture) historyKey() []any { return []any{f.scenario, f.seed, f.failover, f.converge} }
 
-// histories, told and measured cache the expensive parts of fixtures, because most tests use the same few.
-var histories, told, measured sync.Map
+// histories and measured cache the expensive parts of fixtures, because most tests use the same few.
+var histories, measured sync.Map
 
 // once returns what compute returned for an equal key, and calls it only if the cache has no such key.
 func once[T any](t testing.TB, cache *sync.Map, key any, compute func() T) T {

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/account"
 	"muster/checker/verdict"
 	"muster/model/run"
-	"muster/model/stats"
 	"muster/model/words"
 	"muster/reports/brief"
 	"muster/reports/opening"
@@ -56,13 +56,11 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 type indexPage struct {
 	Headline, Mood string
 	// Report is the link to the report of the only run, or "".
-	Report   string
-	Omitted  []string
-	Studies  []shownStudy
-	Matrix   matrix
-	Failures []shownFailure
-	// Columns name the figures of the overview.
-	Columns   []string
+	Report    string
+	Omitted   []string
+	Studies   []shownStudy
+	Matrix    matrix
+	Failures  []shownFailure
 	Scenarios []indexScenario
 	Pictures  []shownPicture
 }
@@ -77,10 +75,9 @@ type indexScenario struct {
 	Headline, Mood       string
 	Runs                 []indexRun
 	Rows                 []indexRow
-	Figures              []indexFigure
 	Table                opening.Table
-	// Medians has a cell for each column of the overview; empty if no run measured the figure.
-	Medians []string
+	// Worst describes the worst harm of all its runs. It is empty if they had none.
+	Worst string
 }
 
 type indexRun struct{ Seed, Link, Interrupted string }
@@ -95,18 +92,12 @@ type indexCell struct {
 	Mood, Symbol, Link, Title string
 }
 
-// indexFigure is one figure over the seeds.
-type indexFigure struct{ Name, Median, Least, Greatest, Runs string }
-
 func indexOf(out string, results []Result) (indexPage, error) {
 	omitted, err := overviewOmissions(results)
 	if err != nil {
 		return indexPage{}, err
 	}
 	p := indexPage{Omitted: append(omitted.lines(), knownOf(results...).Lines()...)}
-	for _, column := range overview {
-		p.Columns = append(p.Columns, column.title)
-	}
 	var rows []matrixRow
 	var failures Failures
 	links := map[run.Folder]string{}
@@ -132,15 +123,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 			}
 			one.Rows = append(one.Rows, row)
 		}
-		set := NewSet(g.results)
-		one.Medians = medians(set.Scenarios[0])
-		for _, f := range set.Scenarios[0].Figures {
-			one.Figures = append(one.Figures, indexFigure{
-				Name: figureName(f.Name), Median: quantity(stats.Median(f.Values), f.Unit),
-				Least: quantity(slices.Min(f.Values), f.Unit), Greatest: quantity(slices.Max(f.Values), f.Unit),
-				Runs: fmt.Sprint(len(f.Values)),
-			})
-		}
+		one.Worst = g.worstHarm()
 		p.Scenarios = append(p.Scenarios, one)
 	}
 	if p.Headline, p.Mood = countRuns(results).headline(); p.Mood == "good" {
@@ -162,26 +145,17 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	return p, nil
 }
 
-// overview lists the figures by which the page compares scenarios.
-var overview = []struct{ figure, title string }{
-	{"failover_ms", "first write after losing the leader"},
-	{"persistent_write_unavailable_total_ms", "persistent writes unavailable"},
-	{"linearizable_read_unavailable_total_ms", "linearizable reads unavailable"},
-	{"ephemeral_write_unavailable_total_ms", "ephemeral writes unavailable"},
-	{"convergence_ms", "convergence after the last fault"},
-}
-
-// medians returns the medians of the overview's figures over a scenario's seeds.
-func medians(s ScenarioSet) []string {
-	var all []string
-	for _, column := range overview {
-		text := ""
-		if f, _ := s.figure(column.figure); len(f.Values) > 0 {
-			text = milliseconds(stats.Median(f.Values))
+// worstHarm describes the worst harm of the group's runs, or returns "".
+func (g group) worstHarm() (text string) {
+	var worst account.Harm
+	for _, r := range g.results {
+		a := r.Figures.Account
+		if a != nil && len(a.Harms) > 0 && (text == "" || account.WorstFirst(a.Harms[0], worst) < 0) {
+			worst = a.Harms[0]
+			text = fmt.Sprintf("Seed %s. %s", r.Seed(), opening.Harm(worst))
 		}
-		all = append(all, text)
 	}
-	return all
+	return text
 }
 
 // relative returns a slash-separated relative path between two paths, each absolute or relative.

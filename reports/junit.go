@@ -183,7 +183,7 @@ func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 
 // explain returns the details of a verdict for a reader who sees only the CI page.
 func explain(r Result, v verdict.Verdict) string {
-	text := r.screen(math.MaxInt, r.title(), r.briefOf(v))
+	text := r.screen(r.title(), r.briefOf(v))
 	for _, e := range v.Evidence {
 		if e.Stack != "" {
 			text += fmt.Sprintf("\n%s\n%s\n", e.Text, e.Stack)

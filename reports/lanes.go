@@ -41,7 +41,15 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 		belief = plots.Belief{From: at, Leader: leader}
 	}
 	var absences []absence
+	var term float64
 	for _, e := range s.eventsOf(node) {
+		if e.Machine != node && e.Machine != "" {
+			// A leader that is cut off may never log that it has been replaced.
+			if isLater := termOf(e) == "" || e.Number("term") > term; state.State == plots.Leader && isLater {
+				change(e.T, plots.Running, "")
+			}
+			continue
+		}
 		switch e.Name {
 		case run.EventNodeStart:
 			starts = append(starts, e.T)
@@ -54,6 +62,7 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 			absences = append(absences, absence{from: e.T, state: plots.Down})
 		case run.EventRaftState:
 			change(e.T, raftState(e.Text("state")), termOf(e))
+			term = e.Number("term")
 		case run.EventRaftLeader:
 			believe(e.T, slices.Index(nodes, s.nodeName(e.Text("leader"))))
 			// A node that stays a follower logs its new term only here, and may never log a state.
@@ -84,10 +93,12 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 	return lane
 }
 
-// eventsOf returns a node's events. Third-party servers log no starts, so their starts are derived from the plan.
+// eventsOf returns a node's events, and the elections of the others. Third-party servers log no starts, so their starts
+// are derived from the plan.
 func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 	for _, e := range s.events {
-		if e.Machine == node {
+		isElection := e.Name == run.EventRaftState && raftState(e.Text("state")) == plots.Leader
+		if e.Machine == node || isElection {
 			events = append(events, e)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // lostOverrideNotes describes the first lost override of each kind in a run, and counts the others.
 func (r Result) lostOverrideNotes() (notes []brief.Note) {
 	for _, ofKind := range r.lostOverridesByKind() {
-		note := brief.Note{Label: lostLabel(ofKind[0]), Text: ofKind[0].Text, IsResult: true}
+		note := brief.Note{Label: lostLabel(ofKind[0]), Text: ofKind[0].Text}
 		if more := len(ofKind) - 1; more > 0 {
 			note.Text += fmt.Sprintf("; figures.json has %d more", more)
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model/words"
 )
@@ -109,18 +108,4 @@ func (r Result) byUrgency() []verdict.Verdict {
 // violated returns the violated verdicts, the unexpected ones first.
 func (r Result) violated() []verdict.Verdict {
 	return slices.DeleteFunc(r.byUrgency(), func(v verdict.Verdict) bool { return v.Outcome != verdict.Violated })
-}
-
-// opening returns the sentences of the first screen of a run without a brief: the story's summary. That explains only
-// violations with evidence, so the reason for any other result that needs attention precedes it.
-func (r Result) opening() (sentences []story.Sentence) {
-	if len(r.violated()) > 0 {
-		sentences = StorySummary(r.Story)
-	}
-	if verdicts := r.byUrgency(); len(verdicts) > 0 && urgency(verdicts[0]) < routine {
-		if v := verdicts[0]; len(sentences) == 0 || v.Outcome != verdict.Violated || len(v.Evidence) == 0 {
-			sentences = slices.Insert(sentences, 0, story.Sentence{Text: string(v.Property) + ": " + v.Reason})
-		}
-	}
-	return sentences
 }

@@ -59,19 +59,12 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 		"details linearizable", "details durable", "details expiry",
 	}, order)
 
-	r, err := ReadResult(folder)
-	require.NoError(t, err)
-	require.NotEmpty(t, StorySummary(r.Story))
 	require.Contains(t, textOf(byID(t, root, "brief")), "At 55.0 s: n3 lists 8 of 10")
-	require.Contains(t, r.opening()[0].Text, "n3 lists 8 of 10", "the violation that the headline names")
-
-	r.Verdicts = []verdict.Verdict{{Property: "a", Outcome: verdict.Undecided, Expected: verdict.Holds, Reason: "why"}}
-	require.Equal(t, "a: why", r.opening()[0].Text)
 }
 
 func TestAReportReadsFromTheTop(t *testing.T) {
 	_, _, root := reportOf(t, newFixture(1))
-	want := []string{"brief", "paths", "overview", "findings", "pictures", "timeline", "verdicts"}
+	want := []string{"brief", "paths", "overview", "lists", "findings", "pictures", "timeline", "verdicts"}
 	var order []string
 	for _, n := range elements(root, func(n *html.Node) bool { return slices.Contains(want, attribute(n, "id")) }) {
 		order = append(order, attribute(n, "id"))

@@ -49,7 +49,11 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 					}
 				}
 			}
-			require.Equal(t, cell.Calls(), drawn, "%s at %v", cell.Title(), side.Nodes)
+			if cell.Use == account.Lists { // the picture also has the polls
+				require.Equal(t, cell.WasTried(), drawn > 0, "%s at %v", cell.Title(), side.Nodes)
+			} else {
+				require.Equal(t, cell.Calls(), drawn, "%s at %v", cell.Title(), side.Nodes)
+			}
 		}
 	}
 	require.Len(t, o.Clocks, 3)
@@ -57,7 +61,7 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 	require.NotEmpty(t, o.Blocks[3].WrongLists)
 	unjudged := s.Result
 	unjudged.Figures = measure.Figures{}
-	require.Equal(t, s.table(), unjudged.withFigures().table(), "a run without figures is measured")
+	require.Equal(t, s.table(maxHarms), unjudged.withFigures().table(maxHarms), "a run without figures is measured")
 	require.Equal(t, s.Figures.WrongLists, unjudged.withFigures().Figures.WrongLists)
 }
 

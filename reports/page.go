@@ -29,12 +29,27 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 	"inline":      func(p plots.Picture) template.HTML { return template.HTML(p.Inline()) },
 	"unmarked":    func(p *plots.Picture) shownPicture { return shownPicture{Picture: *p} },
 	"place":       place,
+	"labelled":    labelled,
 	"style":       stylesheet,
 	"script":      script,
 
 	"timelineStyle":  timeline.Style,
 	"timelineScript": timeline.Script,
 }).ParseFS(templateFiles, "templates/*.html"))
+
+// labelledList is a list of sentences on a page. The Folded ones are those that a screen would only count.
+type labelledList struct {
+	Label         string
+	Shown, Folded []string
+}
+
+func labelled(label string, sentences []string) labelledList {
+	shown := len(sentences)
+	if shown > 2*maxHarms {
+		shown = maxHarms
+	}
+	return labelledList{label, sentences[:shown], sentences[shown:]}
+}
 
 // unitAfterNumber matches the end of a time, at which no line should break.
 var unitAfterNumber = regexp.MustCompile(`(\d) s\b`)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/account"
 	"muster/checker/regression"
 	"muster/checker/signature"
 	"muster/checker/verdict"
@@ -54,7 +55,7 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 	}
 	c.Pair.addTable("What was changed:", base.inputs(), changed.inputs())
 	c.Pair.addTable("Verdicts:", base.outcomes(), changed.outcomes())
-	c.Pair.addTable("What clients saw:", base.cells(), changed.cells())
+	c.Pair.addTable("What clients saw:", base.worstHarms(), changed.worstHarms())
 	return nil
 }
 
@@ -117,11 +118,11 @@ func (s *shownRun) outcomes() map[string]string {
 	return all
 }
 
-// cells returns the cells of the run's table, by their names.
-func (s *shownRun) cells() map[string]string {
+// worstHarms describes the worst harm of each kind.
+func (s *shownRun) worstHarms() map[string]string {
 	all := map[string]string{}
-	for _, c := range namedCells(s.Result) {
-		all[c.name] = c.Text
+	for _, h := range slices.Backward(cmp.Or(s.Figures.Account, &account.Account{}).Harms) {
+		all[opening.KindOf(h)] = opening.WhatOf(h)
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,18 +24,51 @@ func (r Result) design() account.Design {
 	return r.Figures.Paths.Design
 }
 
-func (r Result) table() opening.Table { return opening.Of(r.Run, r.Figures.Paths) }
+// maxHarms limits the harms that a screen describes besides its table.
+const maxHarms = 8
+
+// screenHarms returns that limit for the run. After a single fault, a table that has the worst harm needs only a line
+// about the others.
+func (r Result) screenHarms() int {
+	table, a := r.Figures.Paths, r.Figures.Account
+	if table == nil || a == nil || len(table.Faults)+len(table.OtherFaults) > 1 {
+		return maxHarms
+	}
+	needsSentence := func(h account.Harm) bool {
+		isGrave := h.Standing == account.Violated || h.Kind == account.Stopped
+		isOutweighed := slices.ContainsFunc(a.Harms, func(shown account.Harm) bool {
+			return shown.InTable && shown.Length >= h.Length
+		})
+		return !h.InTable && (isGrave || !isOutweighed)
+	}
+	if slices.ContainsFunc(a.Harms, needsSentence) {
+		return maxHarms
+	}
+	return 0
+}
+
+func (r Result) table(maxHarms int) opening.Table {
+	return opening.Of(r.Run, r.Figures.Paths, r.Figures.Account, maxHarms)
+}
 
 // table returns the table of the group's only run, or the medians and the worst of several.
 func (g group) table() opening.Table {
+	if len(g.results) == 1 {
+		r := g.results[0].withFigures()
+		return r.table(r.screenHarms())
+	}
 	var tables []*account.Table
+	var accounts []*account.Account
+	var seeds []string
 	for _, r := range g.results {
-		tables = append(tables, r.withFigures().Figures.Paths)
+		figures := r.withFigures().Figures
+		tables = append(tables, figures.Paths)
+		accounts = append(accounts, figures.Account)
+		seeds = append(seeds, r.Seed())
 	}
-	if len(tables) == 1 {
-		return opening.Of(g.results[0].Run, tables[0])
-	}
-	return opening.OverSeeds(tables)
+	over := opening.OverSeeds(tables)
+	over.Also = opening.WorstOverSeeds(seeds, accounts)
+	return over
 }
 
 // tableText returns a table below a title for a terminal, or "" if it is empty.
@@ -42,7 +76,8 @@ func tableText(title string, t opening.Table) string {
 	if len(t.Rows) == 0 {
 		return ""
 	}
-	return words.Paragraph(escaped(title+": "+t.Caption())) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
+	caption := strings.TrimSpace(strings.Join(t.Faults, " ") + " " + t.Caption)
+	return words.Paragraph(escaped(title+": "+cmp.Or(caption, brief.NoFaults))) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
 }
 
 // firstScreen returns all that a terminal shows of a single run.
@@ -51,7 +86,23 @@ func (r Result) firstScreen(colour bool) string {
 		return fmt.Sprintf("%s: passed; %v\n%s\n", escaped(r.title()), r.Tally, r.Folder.Path(run.ReportFile))
 	}
 	r = r.withFigures()
+	b := r.wholeBrief(r.screenHarms())
+	rows := r.lastRows(b)
+	if _, command := r.onePhase(); command != "" {
+		rows = append([]brief.Row{{Label: fmt.Sprint("all ", run.Phases), Text: command}}, rows...)
+	}
+	lines := b.Screen(r.title(), rows...)
+	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
+		red := coloured(b.Result(), verdict.Verdict{Outcome: verdict.Violated, Expected: verdict.Holds}, colour)
+		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// wholeBrief returns what both the screen and the page of a single run say.
+func (r Result) wholeBrief(maxHarms int) brief.Brief {
 	b := r.brief()
+	b.Table = r.table(maxHarms)
 	if len(b.Items) == 0 {
 		b.Holding = r.holding()
 	}
@@ -68,28 +119,21 @@ func (r Result) firstScreen(colour bool) string {
 			})
 		} else {
 			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)), IsResult: true,
+				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)),
 			})
 		}
 	}
-	b.Notes = slices.Concat(notable, r.clockNotes(), b.Notes)
+	b.Notes = slices.Concat(notable, b.Notes)
 	for _, note := range knownOf(r).Notes() {
 		b.Notes = append(b.Notes, brief.Note{Text: note})
 	}
 	if rate := r.Figures.MissedRate; rate != nil {
 		b.Notes = append(b.Notes, brief.Note{Text: rate.String()})
 	}
-	rows := r.lastRows(b)
-	if note, command := r.onePhase(); note != "" {
-		b.Notes = append(b.Notes, brief.Note{Text: note, IsResult: true})
-		rows = append([]brief.Row{{Label: fmt.Sprint("all ", run.Phases), Text: command}}, rows...)
+	if note, _ := r.onePhase(); note != "" {
+		b.Notes = append(b.Notes, brief.Note{Text: note})
 	}
-	lines := b.ScreenWithTable(r.title(), r.table(), rows...)
-	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
-		red := coloured(b.Result(), verdict.Verdict{Outcome: verdict.Violated, Expected: verdict.Holds}, colour)
-		lines[0] = strings.Replace(lines[0], ": "+b.Result(), ": "+red, 1)
-	}
-	return strings.Join(lines, "\n") + "\n"
+	return b
 }
 
 // holding counts the checks of a run that has passed.

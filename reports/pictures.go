@@ -37,21 +37,26 @@ func (s *shownRun) pictures() []plots.Picture {
 	var timed []plots.Operation
 	var available []plots.Available
 	for _, row := range account.Rows {
-		calls := s.calls()[row]
-		if len(calls) == 0 {
+		if len(s.calls()[row]) == 0 {
 			continue
 		}
-		title := row.Title()
-		titles = append(titles, title)
 		available = append(available, s.availability(row))
+		calls := slices.DeleteFunc(slices.Clone(s.calls()[row]), account.IsWitness)
+		title := row.Title()
+		if len(calls) > 0 {
+			titles = append(titles, title)
+		}
 		for _, o := range calls {
 			timed = append(timed, plots.Operation{
 				Kind: title, Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: outcomeOf(o),
 			})
 		}
 	}
+	if len(available) > 0 {
+		all = append(all, plots.Availability(s.timeline, available))
+	}
 	if len(timed) > 0 {
-		all = append(all, plots.Availability(s.timeline, available), plots.Latency(s.timeline, titles, timed))
+		all = append(all, plots.Latency(s.timeline, titles, timed))
 	}
 	if len(s.events) > 0 && !s.fromTest() {
 		all = append(all, plots.Lanes(s.timeline, s.lanes()))
@@ -87,10 +92,9 @@ func (s *shownRun) availability(row account.Row) plots.Available {
 	for _, start := range slices.Sorted(maps.Keys(byStart)) {
 		available.Seconds = append(available.Seconds, byStart[start])
 	}
-	for _, o := range cmp.Or(s.Figures.Account, &account.Account{}).Outages {
-		if o.Row == row && o.Node == "" && !o.IsPartial {
-			available.Outages = append(available.Outages, plots.Outage{From: o.From, Until: o.To})
-			available.NeverRecovered = o.NeverRecovered
+	for _, h := range cmp.Or(s.Figures.Account, &account.Account{}).Harms {
+		if h.Kind == account.Stopped && len(h.Calls) > 0 && h.Calls[0].Row == row {
+			available.Outages = append(available.Outages, plots.Outage{From: h.From, Until: h.To})
 		}
 	}
 	return available

@@ -15,7 +15,6 @@ import (
 	"muster/checker"
 	"muster/checker/exit"
 	"muster/checker/measure"
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/registries/checkout"
@@ -29,8 +28,6 @@ type Result struct {
 	// not judged is Undecided.
 	Verdicts []verdict.Verdict
 	Figures  measure.Figures
-	// Story describes what happened.
-	Story []story.Sentence
 	// Judged is false for a run without verdicts.json.
 	Judged bool
 	// Omitted is what the scenario asked for and the run left out, including the faults that were skipped.
@@ -57,7 +54,7 @@ func ReadResult(folder run.Folder) (Result, error) {
 	}
 	result := Result{
 		Folder: folder, Run: r, Judged: err == nil,
-		Verdicts: completed(r, judged.Verdicts), Figures: judged.Figures, Story: judged.Story,
+		Verdicts: completed(r, judged.Verdicts), Figures: judged.Figures,
 	}
 	if result.Omitted, err = readOmitted(folder, judged.Verdicts); err != nil {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)

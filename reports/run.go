@@ -11,14 +11,10 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/checker/measure"
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
-	"muster/reports/brief"
-	"muster/reports/opening"
 	"muster/reports/plots"
 )
 
@@ -90,19 +86,10 @@ type runPage struct {
 	Headline, Mood  string
 	Explanation     *shownExplanation
 	Family          *familyPage
-	Summary         []story.Sentence
 	Overviews       []shownOverview // wide, then narrow
 	Addresses       map[string]string
-	Story           []shownParagraph
-	Shown           []shownClause
-	Table           opening.Table
-	MissedRate      *measure.MissedRate
 	Verdicts        []shownVerdict
 	HasObjectives   bool
-	Impacts         []shownImpact
-	Figures         []pair
-	Operations      []shownOperations
-	Refusals        shownRefusals
 	Pictures        []shownPicture
 	Violations      []violation
 	Injections      []shownInjection
@@ -113,11 +100,9 @@ type runPage struct {
 	Options         []pair
 	Untold          []string
 	Omitted         []string
-	LostOverrides   []brief.Note
-	Caveats, Clocks []brief.Note
-	Outages         []shownOutage
-	UnlistedOutages int
-	Length          time.Duration
+	// AllPhases is the command that tries all phases, if the run has had only one.
+	AllPhases string
+	Length    time.Duration
 	// Applications is nil if the run has none.
 	Applications *shownApplications
 	// KeyValue is set if the page must speak of keys and values instead of services and instances.
@@ -146,8 +131,6 @@ type shownEvidence struct {
 	Mark     int
 	// Where names operation, node and service, as far as they are known.
 	Where string
-	// Linked is the evidence's file, if it is inside the run folder.
-	Linked string
 }
 
 type shownPicture struct {
@@ -170,22 +153,16 @@ type shownInjection struct {
 
 func (s *shownRun) page() (runPage, error) {
 	p := runPage{
-		Run: s.Run, Figures: keyFigures(s.Figures), Operations: operationsOf(s.Figures), Refusals: s.refusals(),
-		Table: s.table(), Length: s.timeline.Lasted, Identity: s.identity(),
-		Options: pairs(s.Run.Options), Subject: s.subject().Value, MissedRate: s.Figures.MissedRate,
+		Run: s.Run, Length: s.timeline.Lasted, Identity: s.identity(),
+		Options: pairs(s.Run.Options), Subject: s.subject().Value,
 		Addresses: s.addresses(), KeyValue: s.keyValue(), Applications: s.showApplications(),
 	}
 	_, objectives := splitObjectives(s.Verdicts)
-	p.HasObjectives, p.Impacts = len(objectives) > 0, impactsOf(s.Result)
+	p.HasObjectives = len(objectives) > 0
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
 	p.Family = s.showFamily()
-	p.LostOverrides = s.lostOverrideNotes()
-	p.Caveats = caveats(s.Result)
-	p.Clocks = s.clockNotes()
-	p.Outages, p.UnlistedOutages = showOutages(s.Figures.Account)
-	p.Summary, p.Overviews = s.opening(), []shownOverview{s.showOverview(false), s.showOverview(true)}
-	p.Story, p.Shown = clauses(s.Story)
+	p.Overviews = []shownOverview{s.showOverview(false), s.showOverview(true)}
 	for _, picture := range s.pictures() {
 		p.Pictures = append(p.Pictures, shownPicture{Picture: picture})
 	}
@@ -202,9 +179,7 @@ func (s *shownRun) page() (runPage, error) {
 	p.Violations = s.violations()
 	p.Claim = s.testedClaim()
 	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
-	if note, command := s.onePhase(); note != "" {
-		p.Omitted = append(p.Omitted, note+"; for all of them, run "+command)
-	}
+	_, p.AllPhases = s.onePhase()
 	return p, err
 }
 
@@ -221,9 +196,6 @@ func (s *shownRun) showVerdicts(p *runPage) {
 			one := shownEvidence{Evidence: e, Property: v.Property, Clock: p.Clock(e.T), Where: s.where(e)}
 			if v.Objective != nil {
 				one.Text = "" // the reason has it
-			}
-			if e.File != "" && filepath.IsLocal(e.File) {
-				one.Linked = filepath.ToSlash(e.File)
 			}
 			if picture := p.picture(s.pictureOf(v.Property)); picture != nil && e.T > 0 {
 				number++

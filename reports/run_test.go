@@ -134,7 +134,6 @@ func TestRunPageShowsEverything(t *testing.T) {
 		"wazero v1.12.0", "0.2 ms to 1.4 ms"} {
 		require.Contains(t, identity, want)
 	}
-	require.Contains(t, textOf(byID(t, root, "figures")), "first write after isolate n1 (leader)")
 
 	marks := elements(root, func(n *html.Node) bool { return strings.HasPrefix(attribute(n, "id"), "mark-") })
 	require.Len(t, marks, 3, "one for each piece of evidence")
@@ -197,7 +196,7 @@ func TestPicturesDrawEverySeries(t *testing.T) {
 	require.Len(t, series["clocks"], 3)
 	require.Equal(t, []string{"leader", "candidate", "follower", "running, role unknown", "down",
 		"sees n1 as leader", "sees n2 as leader"}, series["leaders"])
-	require.Contains(t, strings.Join(series["availability"], "\n"), "Raft writes: unavailable")
+	require.Contains(t, strings.Join(series["availability"], "\n"), "Raft writes: none succeeded")
 	require.Contains(t, series["availability"], "Distro heartbeats: no calls", "idle is not drawn like a failure")
 }
 
@@ -273,7 +272,7 @@ func TestAnInterruptedRunSaysSo(t *testing.T) {
 
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	require.Contains(t, textOf(byID(t, root, "interrupted")), "n2 exited with status 2.")
+	require.Contains(t, textOf(byID(t, root, "brief")), "n2 exited with status 2.")
 	require.Contains(t, textOf(byID(t, root, "verdict-durable")), "the run was interrupted: n2 exited with status 2.")
 	byID(t, root, "picture-latency")
 }

@@ -172,7 +172,7 @@ func (s study) worstMiss() string {
 			continue
 		}
 		title := fmt.Sprintf("%s seed %s has the worst %s", worst.Run.Varied, worst.Seed(), name)
-		return tableText(title, worst.table())
+		return tableText(title, worst.table(maxHarms))
 	}
 	return ""
 }

@@ -65,7 +65,7 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 		{Kind: run.NotApplied, What: "cluster.disk", Why: "no disks"},
 	}
 	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
-	require.Regexp(t, `^calm seed 7: passed\. `, screen)
+	require.Regexp(t, `^calm seed 7: passed faults n1, the leader, was cut off`, screen)
 	require.Contains(t, screen, "violated, as expected: local-reads-linearizable")
 	require.Contains(t, screen, "1 other check does not apply here")
 	require.Contains(t, screen, "cluster.disk")
@@ -74,11 +74,6 @@ func TestAPassShowsOnlyWhatTheUserAskedFor(t *testing.T) {
 	var verbose strings.Builder
 	require.NoError(t, Details(&verbose, []Result{r}))
 	require.Regexp(t, "(?s)durable “.*”: ✓ holds.*not checked: no-ghost", verbose.String())
-
-	for i := range 40 {
-		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: "a.field", Why: fmt.Sprint(i)})
-		require.LessOrEqual(t, strings.Count(r.firstScreen(false), "\n"), 15)
-	}
 }
 
 func TestTheIndexListsAnIncidentOnce(t *testing.T) {
@@ -123,9 +118,9 @@ func TestTable(t *testing.T) {
 		}
 	}
 	require.Contains(t, text.String(), `
-calm                7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at n3 for 57 s
+calm                7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at all nodes for 57 s
                                ✓ 2 hold
-leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at n3 for 57 s
+leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at all nodes for 57 s
                                ✗ converged: violated
                                ? no-loss: undecided
                                ? expiry: undecided, not required
@@ -247,7 +242,6 @@ func TestIndex(t *testing.T) {
 	leader := byID(t, root, "leader-isolated").Parent
 	require.Contains(t, textOf(leader), "3 of 3 runs not as expected")
 	require.Contains(t, textOf(leader), "Seed 3 was interrupted: the clients' machine stopped")
-	require.Contains(t, textOf(leader), "failover")
 	cells := elements(leader, func(n *html.Node) bool { return strings.HasPrefix(attribute(n, "class"), "cell ") })
 	require.Len(t, cells, 3*6, "a cell for each seed and property")
 	require.Equal(t, "runs/leader-isolated-1/report.html#verdict-linearizable", attribute(cells[0], "href"))
@@ -452,9 +446,7 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: fmt.Sprint("field", i), Why: "no means"})
 	}
 	screen := r.firstScreen(false)
-	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
-	require.Regexp(t,
-		`clocks: .* not checked: .* allowed: memory-only \(2 cases, up to 12 s\)\. not observed: .* 59\.0 s`,
+	require.Regexp(t, `not checked: .* allowed: memory-only \(2 cases\) not observed: .* 59\.0 s.* field39`,
 		strings.Join(strings.Fields(screen), " "))
 }
 
@@ -475,19 +467,19 @@ func TestExcusedRequestsAreNamed(t *testing.T) {
 	}
 }
 
-func TestACrowdedScreenLeavesOutTheRowsWithoutTrouble(t *testing.T) {
+func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
-	for _, c := range r.Figures.Paths.Columns() {
-		for i := range c.Cells {
-			c.Cells[i] = account.Cell{Row: c.Cells[i].Row, Prompt: 5}
-		}
-		c.Cells[0].Failed = 2
+	harm := func(kind string, length time.Duration) account.Harm {
+		return account.Harm{Path: account.Distro, Kind: kind, Place: []string{"n1"}, Count: 1, To: length, Length: length}
 	}
-	for _, name := range verdict.Tolerances()[:10] {
-		r.Verdicts[0].Excused = append(r.Verdicts[0].Excused, verdict.Excuse{Tolerance: name, Length: time.Minute})
+	r.Figures.Account.Harms = nil
+	for i := range time.Duration(20) {
+		r.Figures.Account.Harms = append(r.Figures.Account.Harms, harm("missing", (90-i)*time.Second))
 	}
-	screen := r.firstScreen(false)
-	require.LessOrEqual(t, strings.Count(screen, "\n"), 15)
-	require.NotRegexp(t, "…|heartbeats  ", screen)
-	require.Contains(t, screen, "2 of 7 failed")
+	r.Figures.Account.Harms = append(r.Figures.Account.Harms, harm("dead", 3*time.Second), harm("stale", time.Second),
+		harm("dead", time.Second))
+	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
+	require.Equal(t, maxHarms, strings.Count(screen, "Distro at n1: 1 live instance was missing"))
+	require.Contains(t, screen, "for up to 83 s, from 0.0 s to 83.0 s (allowed). "+
+		"The report has 15 lesser harms: Distro instances dead for 3.0 s, stale for 1.0 s.")
 }

@@ -49,14 +49,11 @@ func TestTerminalAndPageSayWhatClientsSaw(t *testing.T) {
 	require.NoError(t, Table(&terminal, []Result{result}, false))
 	require.NoError(t, WriteRun(t.Context(), folder))
 	_, root := parsePage(t, folder.Path(run.ReportFile))
-	page := strings.Join(strings.Fields(textOf(byID(t, root, "told"))), " ")
-	require.Regexp(t, "Clients: .*No call to n3 succeeded from 4", page)
 	var summary strings.Builder
 	require.NoError(t, WriteMarkdown(&summary, []Result{result}, string(folder), ""))
 	for _, text := range []string{terminal.String(), textOf(byID(t, root, "paths")), summary.String()} {
 		require.Regexp(t, `(?s)Raft \(CP\).*writes.*Distro \(AP\).*lists.*missing`, text)
 	}
-	require.LessOrEqual(t, strings.Count(terminal.String(), "\n"), 15, "a passing run takes a few lines")
 }
 
 func TestTableOfAKilledRun(t *testing.T) {

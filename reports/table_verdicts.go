@@ -75,6 +75,7 @@ func tabulateVerdicts(all []group, results []Result, colour bool) string {
 		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapCell},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
+		{Number: 5, WidthMax: 26, WidthMaxEnforcer: wrapCell},
 	})
 	for _, g := range all {
 		title := escaped(g.title())

@@ -8,16 +8,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/checker"
 	"muster/checker/account"
-	"muster/checker/story/claim"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/reports"
 )
 
 // recountAccount checks that each outage of a run's account is true, that it lacks none, and that the table, the
-// objectives, the figures and the story give an outage the same times.
+// objectives and the figures give an outage the same times.
 func (r *records) recountAccount(t *testing.T, result reports.Result) {
 	all := result.Figures.Account.Outages
 	isViolated := slices.ContainsFunc(result.Verdicts, func(v verdict.Verdict) bool {
@@ -31,10 +29,6 @@ func (r *records) recountAccount(t *testing.T, result reports.Result) {
 	}
 	for _, row := range account.Rows {
 		r.findOmittedOutages(t, row, all)
-	}
-	for _, told := range claimsOf[claim.Outage](checker.Tell(r.Input, result.Verdicts)) {
-		told.Troubled = nil
-		assert.Contains(t, all, told.Outage, "%s: the account lacks: %s", r.Folder, told)
 	}
 	compareTimes(t, result)
 }

@@ -17,30 +17,11 @@ import (
 	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
-	"muster/model/testing/slow"
 	"muster/reports"
-	"muster/scenarios"
-	"muster/sim/trace"
 )
 
-// TestCatalog recounts the table of each of its runs too.
-func TestTablesOfDrawnRunsAgreeWithTheHistory(t *testing.T) {
-	slow.Test(t, "it makes a run for each plan")
-	scenario, err := scenarios.Find("anything-goes")
-	require.NoError(t, err)
-	for i := range uint64(slow.Size(2, 30)) {
-		seed := *seedFlag + 1 + i
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Parallel()
-			_, folder := runOnce(t, scenario, seed, trace.None)
-			verdictsOn(t, scenario, seed, folder)
-			recountTable(t, folder)
-		})
-	}
-}
-
-// recountTable compares the table of a judged run of muster's node with its records, and with what the picture, the
-// story and comparisons are made from.
+// recountTable compares the table of a judged run of muster's node with its records, and with what the picture and
+// comparisons are made from.
 func recountTable(t *testing.T, folder run.Folder) {
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)
@@ -54,6 +35,7 @@ func recountTable(t *testing.T, folder run.Folder) {
 			calls := r.callsIn(c, cell.Row)
 			recountCell(t, calls, c, cell, where)
 			isNotDrawn := func(o model.Operation) bool { return !result.Figures.Account.Counts(&o) }
+			calls = slices.DeleteFunc(calls, isOfMuster)
 			assert.Len(t, slices.DeleteFunc(calls, isNotDrawn), cell.Calls(), "%s: the plots show other calls", where)
 			compareWithPicture(t, result.Figures, c, cell, where)
 		}
@@ -66,7 +48,9 @@ func recountTable(t *testing.T, folder run.Folder) {
 	var screen strings.Builder
 	require.NoError(t, reports.Table(&screen, []reports.Result{result}, false))
 	if result.AsExpected() {
-		assert.LessOrEqual(t, strings.Count(screen.String(), "\n"), 15, screen.String())
+		if slices.Contains([]string{"calm", "leader-isolated", "leader-killed"}, in.Run.Scenario) {
+			assert.LessOrEqual(t, strings.Count(screen.String(), "\n"), 15, screen.String())
+		}
 		assert.NotRegexp(t, "wrong  |never recovered", screen.String())
 	}
 }
@@ -120,6 +104,7 @@ func (r *records) callsIn(c account.Column, row account.Row) (calls []model.Oper
 }
 
 func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell account.Cell, where string) {
+	recountClients(t, calls, c, cell, where)
 	successes := []time.Duration{c.From, c.To}
 	back := facts.Never
 	var failures []time.Duration
@@ -136,11 +121,7 @@ func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell a
 			back = min(back, o.Completed.T)
 		}
 	}
-	assert.Equal(t, len(successes)-2, cell.Prompt+cell.Slow, where)
-	assert.Equal(t, len(failures)/2, cell.Failed+cell.Open, where)
-	if len(failures) > 0 {
-		assert.InDelta(t, slices.Max(failures)-slices.Min(failures), cell.Failing, 1, where)
-	}
+	assert.Equal(t, len(successes) > 2, cell.WasServed(), where)
 	if cell.Back != nil {
 		assert.Equal(t, back-c.From, cell.Back.After, where)
 		assert.False(t, slices.ContainsFunc(calls, func(o model.Operation) bool {
@@ -160,17 +141,41 @@ func recountCell(t *testing.T, calls []model.Operation, c account.Column, cell a
 	if cell.Whole == nil || !cell.Whole.IsPartial {
 		assert.LessOrEqual(t, cell.Outage, longestPause, where)
 	}
-	isDense := len(failures)/2 >= 5 && cell.Failing >= 10*time.Second && cell.Path == account.Raft
+	failing := slices.Max(append(failures, c.From)) - slices.Min(append(failures, c.To))
+	isDense := len(failures)/2 >= 5 && failing >= 10*time.Second && cell.Path == account.Raft
 	var triedUntil time.Duration
 	for i := 0; i < len(failures); i += 2 { // an outage does not span a long time in which nobody called
 		isDense = isDense && (i == 0 || failures[i]-triedUntil < facts.LongOutage)
 		triedUntil = max(triedUntil, failures[i+1])
 	}
 	if isDense && len(successes) == 2 {
-		assert.InDelta(t, cell.Failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
+		assert.InDelta(t, failing, cell.Outage, float64(time.Second), "%s: no call succeeded", where)
 	}
 	if c.Role == account.Down || c.Role == account.Paused {
-		assert.Zero(t, cell.Prompt+cell.Slow, where)
+		assert.False(t, cell.WasServed(), where)
+	}
+}
+
+// recountClients checks the counts of a cell, and the times that go with them. They leave out muster's own calls.
+func recountClients(t *testing.T, calls []model.Operation, c account.Column, cell account.Cell, where string) {
+	var prompt int
+	var slow, failures []time.Duration
+	for _, o := range calls {
+		switch {
+		case isOfMuster(o) || o.Completed.NotRegistered:
+		case !succeeded(o) || o.Completed.T > c.To:
+			failures = append(failures, o.Invoked.T, min(o.Completed.T, c.To))
+		case failedOrHung(o):
+			slow = append(slow, o.Completed.T-o.Invoked.T)
+		default:
+			prompt++
+		}
+	}
+	assert.Equal(t, []int{prompt, len(slow), len(failures) / 2}, []int{cell.Prompt, cell.Slow, cell.Failed + cell.Open},
+		where)
+	assert.InDelta(t, slices.Max(append(slow, 0)), cell.Slowest, 1, where)
+	if len(failures) > 0 {
+		assert.InDelta(t, slices.Max(failures)-slices.Min(failures), cell.Failing, 1, where)
 	}
 }
 
@@ -196,7 +201,7 @@ func compareWithPicture(t *testing.T, f measure.Figures, c account.Column, cell 
 		isLaterExpiry := followsFault && e.WithinLease && e.From >= c.From
 		return isThere && e.From < c.To && e.To > c.From && !isLaterExpiry
 	})
-	if cell.Use == account.Lists && cell.Prompt > 0 {
+	if cell.Use == account.Lists && cell.WasServed() {
 		assert.Equal(t, drawn, cell.Flawed != nil, where)
 	}
 }
@@ -226,10 +231,30 @@ func (r *records) recountLeader(t *testing.T, c account.Column) {
 			}
 		}
 	}
+	for _, length := range []time.Duration{c.Leader.Vacant, c.Leader.Whole} {
+		assert.True(t, length == 0 || r.isBetweenEvents(length, c), "%s: no leader for %v", r.Folder, length)
+	}
 	if c.Leader.Node != "" {
 		assert.Equal(t, leaders[len(leaders)-1], c.Leader.Node, r.Folder)
 	}
 	assert.Equal(t, elections, c.Leader.Elections, r.Folder)
+}
+
+// isBetweenEvents reports whether a time leads from a fault, a change of a node's state or a column's start to an election
+// or the end of the column or run.
+func (r *records) isBetweenEvents(length time.Duration, c account.Column) bool {
+	starts, ends := []time.Duration{c.From}, []time.Duration{c.To, r.Run.Lasted}
+	for _, s := range r.Plan.Injections {
+		starts = append(starts, s.At)
+		ends = append(ends, s.At) // a paused leader may lead on
+	}
+	for _, e := range r.Events {
+		if e.Name == run.EventRaftState {
+			starts = append(starts, e.T)
+			ends = append(ends, e.T)
+		}
+	}
+	return slices.ContainsFunc(starts, func(start time.Duration) bool { return slices.Contains(ends, start+length) })
 }
 
 // recountFaults checks that the table names each fault that was in force.
@@ -241,29 +266,5 @@ func (r *records) recountFaults(t *testing.T, table *account.Table) {
 				return f.Kind == s.Kind && slices.Equal(f.Machines, s.Machines)
 			}), "%s: the table omits %s", r.Folder, s.Text)
 		}
-	}
-}
-
-// recountLists compares the missing instances in a run's table with the stretches that its records show.
-func recountLists(t *testing.T, folder run.Folder, stretches []*wrongStretch) {
-	figures, err := checker.ReadFigures(folder)
-	require.NoError(t, err)
-	for _, c := range figures.Paths.Columns() {
-		var missing []*wrongStretch
-		var longest time.Duration
-		for _, s := range stretches {
-			if s.how == facts.FlawMissing && slices.Contains(c.Nodes, s.holder) && s.from < c.To && s.to > c.From {
-				missing = append(missing, s)
-				longest = max(longest, min(s.to, c.To)-max(s.from, c.From))
-			}
-		}
-		var said account.Flawed
-		for _, cell := range c.Cells {
-			if cell.Flawed != nil && cell.Flawed.Flaw == "missing" {
-				said = *cell.Flawed
-			}
-		}
-		assert.Len(t, instancesOf(missing), said.Instances)
-		assert.Equal(t, longest, said.Longest)
 	}
 }

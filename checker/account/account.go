@@ -15,6 +15,8 @@ import (
 
 // Account is what is true of a whole run.
 type Account struct {
+	// Harms are sorted by WorstFirst.
+	Harms []Harm `json:"harms,omitempty"`
 	// Outages are the Notable ones of the cluster and of each node, sorted by their start.
 	Outages []Outage `json:"outages,omitempty"`
 	// Unjudged is nil unless the system failed its clients for some seconds while it promised nothing.
@@ -40,9 +42,15 @@ type Calls struct {
 	Last  int64         `json:"last"`
 }
 
-// Counts reports whether the table counts a call that has a row. It counts polls, probes and roll calls. It leaves out
-// the calls to a node before its first start, those of a client that was itself stopped, those that the end of the run
-// cut short, and the heartbeats that found no instance. The account may be nil.
+// IsWitness reports whether muster made a call in order to watch the system: a poll, a probe or part of a roll call.
+func IsWitness(o *model.Operation) bool {
+	isOfWatcher := o.Invoked.Call == model.Observe || o.Invoked.Call == model.ProbeWrite
+	return isOfWatcher || model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+}
+
+// Counts reports whether a call that has a row says something about the registry. It is false for the calls to a node
+// before its first start, those of a client that was itself stopped, those that the end of the run cut short, and the
+// heartbeats that found no instance. The account may be nil.
 func (a *Account) Counts(o *model.Operation) bool {
 	if facts.FoundNoInstance(o) {
 		return false
@@ -73,11 +81,11 @@ type Unjudged struct {
 	ShortTimeout time.Duration `json:"short_timeout_ns,omitempty"`
 }
 
-// String describes it in a clause: "53 Raft reads failed at n3 over 68 s".
+// String describes it in a clause: "Raft reads failed at n3". The harms have the counts and the times.
 func (u *Unjudged) String() string {
 	var calls, clauses []string
 	for _, failed := range u.Failed {
-		calls = append(calls, words.Counted(failed.Count, strings.TrimSuffix(failed.Title(), "s")))
+		calls = append(calls, failed.Title())
 	}
 	if len(calls) > 0 {
 		clauses = append(clauses, words.ListOf(calls)+" failed")
@@ -89,7 +97,7 @@ func (u *Unjudged) String() string {
 	if len(u.Nodes) > 0 {
 		where = " at " + words.ListOf(u.Nodes)
 	}
-	text := fmt.Sprintf("%s%s over %.0f s", strings.Join(clauses, ", and "), where, u.Length.Seconds())
+	text := strings.Join(clauses, ", and ") + where
 	if u.ShortTimeout > 0 {
 		text += ", with a load.timeout of only " + words.Bound(u.ShortTimeout)
 	}
@@ -120,8 +128,8 @@ func Longest(all []Unobserved) Unobserved {
 	return slices.MaxFunc(all, func(a, b Unobserved) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 }
 
-// Clocks says what wrong clocks did. Without any fault no call fails, no list is late and no leader is lost. So while
-// only clocks are wrong, each of these is a difference from a run with right clocks.
+// Clocks says what went wrong while clocks were wrong. It does not show that they were the cause, so only readers of
+// figures.json use it.
 type Clocks struct {
 	// Alone is for how long only clocks were wrong. Beside is for how long other faults, or the recovery from them,
 	// came on top of that.
@@ -142,9 +150,6 @@ type ClockEffect struct {
 	Elections int     `json:"elections_count,omitempty"`
 	Flawed    *Flawed `json:"flawed,omitempty"`
 }
-
-// Differs reports whether the path behaved differently from a run with right clocks.
-func (e ClockEffect) Differs() bool { return e.Troubled+e.Elections > 0 || e.Flawed != nil }
 
 // Waits has the longest outage of each client that made calls of a kind, as that client alone saw it.
 type Waits struct {

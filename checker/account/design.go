@@ -78,6 +78,9 @@ var Rows = []Row{
 	{Only, Writes}, {Only, Heartbeats}, {Only, Reads}, {Only, Lists}, {Only, Others},
 }
 
+// RequestsRow stands for the requests to a team's own consumers. They belong to no node, and so are not among Rows.
+var RequestsRow = Row{Use: "requests"}
+
 // Design says which path a system's calls take.
 type Design struct {
 	// TwoPaths is set if Raft replicates the persistent instances, and Distro the ephemeral ones.

@@ -1,8 +1,7 @@
-// Package account holds the account of a run as plain data: what was tried, what stopped and for how long, what was
-// stale, and what nobody observed.
+// Package account holds the account of a run as plain data: the table of both paths, and one list of harms.
 //
-//	history ──► measure ──► account ──► table, objectives, plots, story, comparison
+//	history ──► measure ──► account ──► screen, page, index, objectives, comparisons
 //
 // Only package measure derives it, and everything that people read is a view of it. So one event has one time
-// everywhere. An [Account] covers the whole run, and a [Table] its worst period.
+// everywhere. The [Harm]s of an [Account] cover the whole run, and a [Table] its worst period.
 package account

@@ -6,7 +6,6 @@ import (
 
 	"muster/checker/facts"
 	"muster/model"
-	"muster/model/words"
 )
 
 // Outage is a time in which some calls were tried, and none succeeded. It begins with the first call that failed or
@@ -63,29 +62,6 @@ func (o Outage) IsNarrow() bool { return o.HasFewCalls || o.IsPartial }
 
 // Has reports whether calls of a kind were tried in the outage.
 func (o Outage) Has(kind facts.Kind) bool { return slices.Contains(o.Kinds, kind) }
-
-// Noun names one of the calls that were tried: "persistent write or metadata update". It names muster's own polls and
-// probes only if nothing else was tried.
-func (o Outage) Noun() string {
-	var ofClients, own []string
-	for _, kind := range o.Kinds {
-		switch kind {
-		case Poll:
-			own = append(own, "observer's poll")
-		case Probe:
-			own = append(own, "write of the failover probe")
-		default:
-			ofClients = append(ofClients, kind.Noun())
-		}
-	}
-	switch {
-	case len(ofClients) == 0 && len(own) > 0:
-		return words.Either(own)
-	case len(ofClients) == 0 || o.Row == Row{}:
-		return "call"
-	}
-	return words.Either(ofClients)
-}
 
 // Title names the calls that stopped: "Raft writes", or "metadata updates" if the outage is partial.
 func (o Outage) Title() string {

@@ -1,6 +1,6 @@
 // Package facts describes what happened in a run, without judging it: the clients' writes, the lists that they saw, the
 // periods in which lists were wrong or calls failed, and the effects of faults. Package checker derives verdicts from
-// these facts, and package story describes them.
+// these facts, and package measure counts them.
 package facts
 
 import (

@@ -23,7 +23,7 @@ import (
 
 // FiguresFormat is the version of figures.json and of baselines that this code writes. A figure that changes its
 // meaning needs a new one, and an entry in checker/upgrade.go.
-const FiguresFormat = 2
+const FiguresFormat = 3
 
 // Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.
 type Figures struct {
@@ -62,7 +62,7 @@ type Figures struct {
 	Requests *RequestFigures `json:"requests,omitempty"`
 	// Paths is the table with which results open.
 	Paths *account.Table `json:"paths,omitempty"`
-	// Account holds the outages with their standings, and what was not judged or not observed.
+	// Account holds the harms, the outages, and what was not checked or not observed.
 	Account *account.Account `json:"account,omitempty"`
 	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
@@ -196,6 +196,7 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 	addEnds(in, figures.Paths)
 	isJudged := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Available })
 	figures.Account = &account.Account{
+		Harms: t.harms(figures.Paths, verdicts),
 		Outages: slices.DeleteFunc(slices.Clone(outages), func(o account.Outage) bool {
 			return o.Client != "" || !o.Notable()
 		}),

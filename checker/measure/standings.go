@@ -21,54 +21,58 @@ import (
 // WithStandings returns the outages of a run with the standings that its verdicts give them.
 func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Outage {
 	all := slices.Clone(Outages(whole))
+	for i := range all {
+		setStanding(whole, verdicts, &all[i])
+	}
+	return all
+}
+
+// setStanding sets the standing and the excuse of an outage.
+func setStanding(whole history.Input, verdicts []verdict.Verdict, o *account.Outage) {
 	duties := requests.DutiesOf(whole)
 	ofCalls := slices.DeleteFunc(slices.Clone(verdicts), func(v verdict.Verdict) bool {
 		return v.Property != verdict.Available && v.Property != verdict.Steady
 	})
-	for i := range all {
-		o := &all[i]
-		o.Standing = account.ByDesign
-		byDesign := 0
-		ifOwed, knownAs := standingByIncidents(*o, ofCalls)
-		for _, call := range o.Troubled {
-			standing, tolerance := duties.Standing(call)
-			excuse := string(tolerance)
-			isCounted := slices.ContainsFunc(ofCalls, func(v verdict.Verdict) bool {
-				return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance })
-			})
-			isLong := o.Length() >= whole.Bounds.Sync
-			escapesChecks := ifOwed == account.WithinBound && isLong && !requests.IsFollowed(call)
-			switch isOwed := standing == account.Violated || standing == account.Excused; {
-			case !isOwed || isCounted:
-			case escapesChecks:
-				standing = account.NotJudged
-				excuse = ""
-			default:
-				standing = ifOwed
-				excuse = knownAs
-			}
-			if standing == account.ByDesign {
-				byDesign++
-			}
-			if slices.Index(account.Standings, standing) > slices.Index(account.Standings, o.Standing) {
-				o.Standing = standing
-				o.Excuse = excuse
-			}
+	o.Standing = account.ByDesign
+	byDesign := 0
+	ifOwed, knownAs := standingByIncidents(*o, ofCalls)
+	for _, call := range o.Troubled {
+		standing, tolerance := duties.Standing(call)
+		excuse := string(tolerance)
+		isCounted := slices.ContainsFunc(ofCalls, func(v verdict.Verdict) bool {
+			return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance })
+		})
+		isLong := o.Length() >= whole.Bounds.Sync
+		escapesChecks := ifOwed == account.WithinBound && isLong && !requests.IsFollowed(call)
+		switch isOwed := standing == account.Violated || standing == account.Excused; {
+		case !isOwed || isCounted:
+		case escapesChecks:
+			standing = account.NotJudged
+			excuse = ""
+		default:
+			standing = ifOwed
+			excuse = knownAs
 		}
-		// Most outages end with a few calls that fall into the recovery.
-		if o.Standing == account.WithinBound && 2*byDesign > o.Calls {
-			o.Standing = account.ByDesign
+		if standing == account.ByDesign {
+			byDesign++
 		}
-		isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound
-		if isBenign && isStop(whole, *o) {
-			o.Standing = account.NotJudged
+		if slices.Index(account.Standings, standing) > slices.Index(account.Standings, o.Standing) {
+			o.Standing = standing
+			o.Excuse = excuse
 		}
-		if o.NeverRecovered && o.Standing != account.Excused {
-			o.Standing = account.Violated
-		}
-		o.NeverRecovered = o.NeverRecovered && o.Standing == account.Violated
 	}
-	return all
+	// Most outages end with a few calls that fall into the recovery.
+	if o.Standing == account.WithinBound && 2*byDesign > len(o.Troubled) {
+		o.Standing = account.ByDesign
+	}
+	isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound
+	if isBenign && isStop(whole, *o) {
+		o.Standing = account.NotJudged
+	}
+	if o.NeverRecovered && o.Standing != account.Excused {
+		o.Standing = account.Violated
+	}
+	o.NeverRecovered = o.NeverRecovered && o.Standing == account.Violated
 }
 
 // standingByIncidents returns the standing of an outage whose calls had to succeed, and the name of the known failure
@@ -120,15 +124,17 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 	}, cmp.Compare[int])
 	for _, row := range rows {
 		count := account.RowCount{Row: append(slices.Clip(account.Rows), account.Row{})[row]}
+		hasFailed := false
 		byNode, nodes := facts.Grouped(byRow[row], history.NodeOf, strings.Compare)
 		for _, node := range nodes {
 			if own := failingPeriods(byNode[node], whole.Bounds.Detect); totalLength(own) >= whole.Bounds.Sync {
-				count.Count += len(byNode[node])
+				hasFailed = true
+				count.Count += len(byNode[node]) - len(selected(byNode[node], account.IsWitness))
 				u.Nodes = append(u.Nodes, node)
 				periods = slices.Concat(periods, own, outagesAround(whole, count.Row, node, own))
 			}
 		}
-		if count.Count > 0 {
+		if hasFailed {
 			u.Failed = append(u.Failed, count)
 		}
 	}

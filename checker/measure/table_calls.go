@@ -31,6 +31,11 @@ func countCalls(row account.Row, calls []*model.Operation, during facts.Span) ac
 	cell := account.Cell{Row: row, Stopped: stoppedNodes(calls, during)}
 	firstFailure := facts.Never
 	for _, o := range calls {
+		if account.IsWitness(o) {
+			cell.WitnessServed = cell.WitnessServed || servedIn(o, during)
+			cell.WitnessUnserved = cell.WitnessUnserved || !servedIn(o, during)
+			continue
+		}
 		took := o.Completed.T - o.Invoked.T
 		switch {
 		case o.Completed.T > during.To:
@@ -235,7 +240,7 @@ func lastRecovery(calls []*model.Operation, cell account.Cell, during facts.Span
 func stoppedAmong(sides []account.Column, row int, among []string) (nodes []string) {
 	for _, side := range sides {
 		cell := side.Cells[row]
-		allFailed := cell.Calls() > 0 && cell.Prompt+cell.Slow == 0
+		allFailed := cell.WasTried() && !cell.WasServed()
 		if allFailed || cell.Ongoing || side.Role == account.Down || side.Role == account.Paused {
 			nodes = append(nodes, side.Nodes...)
 		} else {

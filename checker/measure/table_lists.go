@@ -33,9 +33,15 @@ func flawsOf(whole history.Input) []flaw {
 }
 
 func findFlaws(whole history.Input) (all []flaw) {
+	type listed struct {
+		facts.InstanceID
+		*facts.View
+	}
 	add := func(in history.Input, ofRollCall bool) {
 		lists := Followed(in)
+		isDead := map[listed]bool{} // a list that lacks a deregistration is not called stale too
 		for _, l := range lists.Lapses {
+			isDead[listed{l.ID, l.Lists[len(l.Lists)-1]}] = l.Flaw == facts.FlawLingering
 			path := in.Design().PathOf(!l.Flaw.OfPersistent())
 			awaitsExpiry := l.Flaw == facts.FlawDead && unusual(l) && !ofRollCall
 			if l.Late || awaitsExpiry {
@@ -44,9 +50,10 @@ func findFlaws(whole history.Input) (all []flaw) {
 		}
 		byRaft := updatesByRaft(in)
 		for _, l := range lists.Outdated {
-			l.Late = l.Lists[len(l.Lists)-1].Asked >= l.Since+in.Bounds.Sync
-			if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late {
-				all = append(all, flaw{l, "outdated", in.Design().PathOf(!byRaft[l.Since]), ofRollCall})
+			last := l.Lists[len(l.Lists)-1]
+			l.Late = last.Asked >= l.Since+in.Bounds.Sync
+			if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late && !isDead[listed{l.ID, last}] {
+				all = append(all, flaw{l, "stale", in.Design().PathOf(!byRaft[l.Since]), ofRollCall})
 			}
 		}
 	}
@@ -88,10 +95,11 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 	}
 	stays := func(f *flaw) bool { return f.Late && f.ToTheEnd && during.To == t.in.End() }
 	compare := func(a, b *flaw) int {
-		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late), trueFirst(!a.ofRollCall, !b.ofRollCall),
-			slices.Index(account.Flaws, a.name)-slices.Index(account.Flaws, b.name))
+		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late), trueFirst(!a.ofRollCall, !b.ofRollCall))
 	}
-	worst := slices.MinFunc(all, compare)
+	worst := slices.MinFunc(all, func(a, b *flaw) int {
+		return cmp.Or(compare(a, b), cmp.Compare(b.Span.Length(), a.Span.Length()))
+	})
 	found := &account.Flawed{
 		Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late, OfRollCall: worst.ofRollCall,
 	}
@@ -104,7 +112,7 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 		if f.ToTheEnd {
 			found.Until = during.To
 		}
-		if compare(f, worst) != 0 {
+		if compare(f, worst) != 0 || f.name != worst.name {
 			continue
 		}
 		instances[f.ID] = true

@@ -49,7 +49,7 @@ func totalOutageIn(t *account.Table) (longest time.Duration) {
 	for row := range t.Sides[0].Cells {
 		shortest := facts.Never
 		for _, side := range t.Sides {
-			if cell := side.Cells[row]; cell.Calls() > 0 && !isStopped(side, t) {
+			if cell := side.Cells[row]; cell.WasTried() && !isStopped(side, t) {
 				shortest = min(shortest, cell.Outage)
 			}
 		}

@@ -65,7 +65,7 @@ func joinLapses(lapses []facts.Lapse) (period WrongLists, joined int) {
 	}
 	class := longest.Flaw.Class()
 	if !slices.ContainsFunc(lapses[:joined], func(l facts.Lapse) bool { return l.Flaw != facts.FlawLost }) {
-		class = facts.FlawMissing // as the story says
+		class = facts.FlawMissing
 	}
 	return WrongLists{
 		Window: Window{milliseconds(during.From), milliseconds(during.To)}, Since: milliseconds(since),

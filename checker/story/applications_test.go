@@ -11,11 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/facts"
 	"muster/checker/story"
-	"muster/checker/story/claim"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 var withApplications = run.Run{Lasted: 300 * time.Second, Machines: []run.Machine{
@@ -59,19 +60,17 @@ func (s *shop) polls(from, until time.Duration, names ...string) {
 	}
 }
 
-// told returns the verdict on pushed, and the story with a sentence on each line.
-func (s *shop) told(t *testing.T) (verdict.Verdict, string) {
+// judged returns the verdict on pushed, and a line for each fault and harm.
+func (s *shop) judged(t *testing.T) (verdict.Verdict, string) {
 	slices.SortStableFunc(s.History.Records, func(a, b model.Record) int { return cmp.Compare(a.T, b.T) })
 	verdicts := checker.Judge(t.Context(), s.Input, map[verdict.Property]verdict.Outcome{verdict.Pushed: verdict.Holds})
-	var lines []string
-	for _, sentence := range checker.Tell(s.Input, verdicts) {
-		lines = append(lines, sentence.Text)
-	}
+	figures := checker.Measure(s.Input)
+	table := opening.Of(s.Run, figures.Paths, figures.Account, 8)
 	at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Pushed })
-	return verdicts[at], strings.Join(lines, "\n")
+	return verdicts[at], strings.Join(slices.Concat(table.Faults, table.Also), "\n")
 }
 
-func TestAStoryNamesProvidersAndConsumers(t *testing.T) {
+func TestHarmsNameProvidersAndConsumers(t *testing.T) {
 	s := newShop("provider1")
 	s.polls(2, 25, "provider1")
 	s.polls(25, 42)
@@ -85,51 +84,34 @@ func TestAStoryNamesProvidersAndConsumers(t *testing.T) {
 	s.add(51, "consumer1", model.ConsumerListed, "provider1", "provider2")
 	s.add(55, "provider2", model.ProgramStopped)
 	s.add(70, "consumer1", model.ConsumerListed, "provider1")
-	call := model.Record{T: 5 * time.Second, Client: "e1", Op: 1, Phase: model.Invoke, Call: model.Query, Node: "n1"}
-	failure := call
-	failure.Phase, failure.Error = model.Fail, "refused"
-	s.History.Records = append(s.History.Records, call, failure)
-	expiry := func(second time.Duration, service, instance string) run.NodeEvent {
-		return run.NodeEvent{T: second * time.Second, Machine: "n1", Name: run.EventInstanceExpired,
-			Attributes: map[string]any{"service": service, "instance": instance}}
-	}
-	s.Events = []run.NodeEvent{expiry(25, shopService.String(), "10.0.0.4:80"), expiry(26, "other", "10.1.0.1:80")}
 
-	_, text := s.told(t)
+	_, text := s.judged(t)
 	for _, want := range []string{
-		"consumer1 and n1 lacked provider1.",
 		"provider1 was cut off from the nodes from 10.0 s to 40.0 s.",
-		"consumer1 showed an empty list at 25.0 s.",
-		"The instance of provider1 expired at 25.0 s on n1. It was back by 42.0 s.",
-		"provider2 stayed listed for 15.0 s after it was stopped (55.0 s to 70.0 s).",
-		"muster started provider2 at 50.0 s and killed it at 55.0 s.",
-		"Among muster's own clients, 1 instance expired at 26.0 s on n1.",
-		"Among muster's own clients, 0 of 1 call succeeded.",
-		"Among muster's own clients, 1 call failed at 5.0 s",
+		"at consumer1, n1: 1 live instance was missing for up to 17 s, from 25.0 s to 42.0 s",
+		"at consumer1, n1: 1 dead instance was still listed for up to 15 s, from 55.0 s to 70.0 s",
 	} {
 		assert.Contains(t, text, want)
 	}
 	assert.NotRegexp(t, `subscriber|[tT]he client`, text)
 }
 
-func TestAStorySaysWhoIsAtFault(t *testing.T) {
+func TestAnIncidentSaysWhoIsAtFault(t *testing.T) {
 	s := newShop("consumer1")
 	s.polls(2, 4, "provider1")
 	s.polls(298, 300, "provider1")
-	_, text := s.told(t)
-	assert.True(t, strings.HasPrefix(text, "From 3.0 s until the end, consumer1 showed no list. At fault: the "+
-		"consumer's library, because the nodes listed providers meanwhile.\n"), text)
-	assert.NotRegexp(t, `empty list|muster started`, text)
+	v, _ := s.judged(t)
+	assert.Equal(t, "At fault: the consumer's library, because the nodes listed providers meanwhile.",
+		v.Incidents[0].Blame())
 
 	s = newShop("consumer1")
 	s.add(4, "consumer1", model.ConsumerListed, "provider1")
 	s.add(50, "provider2", model.ProviderStarted)
 	s.polls(2, 4, "provider1")
 	s.polls(51, 53, "provider1", "provider2")
-	v, text := s.told(t)
+	v, _ = s.judged(t)
 	require.Len(t, v.Incidents, 1)
 	assert.Equal(t, "consumer1 was cut off from the nodes from 10.0 s to 40.0 s.", v.Incidents[0].Before.Events[0].Text)
-	assert.Contains(t, text, "muster started provider2 at 50.0 s.")
 }
 
 func TestAFaultNamesItsApplications(t *testing.T) {
@@ -140,7 +122,9 @@ func TestAFaultNamesItsApplications(t *testing.T) {
 		"consumer1 and muster's own clients were killed": {"clients", "consumer1"},
 	} {
 		step := run.Injection{At: time.Second, Kind: run.KindKill, Machines: machines, HadEffect: true}
-		assert.Equal(t, want+" at 1.0 s and stayed down.", claim.Fault{Run: &withApplications, Step: step}.String())
+		_, faults := story.Faults(story.Input{Run: withApplications, Plan: run.Plan{Injections: []run.Injection{step}}},
+			facts.Span{})
+		assert.Equal(t, want+" at 1.0 s and stayed down.", faults[0].Sentence)
 	}
 }
 

@@ -7,11 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
-	"muster/checker/account"
 	"muster/checker/facts"
-	"muster/checker/story/claim"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -23,13 +20,12 @@ type Precedents struct {
 	in      Input
 	faults  []event
 	actions []*model.Operation
-	leaders *diagnosis
 }
 
-// NewPrecedents indexes a run. It needs neither the input's history nor its lists.
+// NewPrecedents indexes a run. It does not need the input's history.
 func NewPrecedents(in Input) Precedents {
-	p := Precedents{in: in, leaders: newDiagnosis(in)}
-	p.faults = slices.DeleteFunc(faultEvents(in), func(h event) bool { return h.role != disturbance })
+	p := Precedents{in: in}
+	p.faults = slices.DeleteFunc(faultEvents(in), func(h event) bool { return !h.disturbs })
 	for _, o := range in.Operations {
 		if o.Completed.Phase != model.Fail && operatorAction(o.Invoked) != "" {
 			p.actions = append(p.actions, o)
@@ -48,9 +44,9 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 	if i.Evidence.T == 0 { // it is about the whole run
 		recent.To = p.in.End
 	}
-	faults := slices.DeleteFunc(slices.Clone(p.faults), func(h event) bool { return h.T > recent.To })
+	faults := slices.DeleteFunc(slices.Clone(p.faults), func(h event) bool { return h.At > recent.To })
 	relevance := func(h event) (score int) {
-		for _, met := range []bool{disrupts(h.kind), h.during.Overlaps(recent), shareName(h.machines, i.Viewers)} {
+		for _, met := range []bool{disrupts(h.Kind), h.during.Overlaps(recent), shareName(h.Machines, i.Viewers)} {
 			score *= 2
 			if met {
 				score++
@@ -59,18 +55,19 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 		return score
 	}
 	slices.SortStableFunc(faults, func(a, b event) int {
-		return cmp.Or(relevance(b)-relevance(a), cmp.Compare(b.T, a.T))
+		return cmp.Or(relevance(b)-relevance(a), cmp.Compare(b.At, a.At))
 	})
 	faults = kindsFirst(faults)
 	for n, h := range faults {
-		if n < maxPrecedents && disrupts(h.kind) == disrupts(faults[0].kind) {
-			before.Events = append(before.Events, verdict.Event{T: h.T, Text: p.describe(h)})
+		if n < maxPrecedents && disrupts(h.Kind) == disrupts(faults[0].Kind) {
+			before.Events = append(before.Events, verdict.Event{T: h.At, Text: h.Sentence})
 		}
-		if h.during.Overlaps(recent) && !slices.Contains(before.Faults, h.kind) {
-			before.Faults = append(before.Faults, h.kind)
+		if h.during.Overlaps(recent) && !slices.Contains(before.Faults, h.Kind) {
+			before.Faults = append(before.Faults, h.Kind)
 		}
 	}
-	for _, s := range p.leaders.faults { // a story merges some steps, such as a crash and a wipe
+	effective, _ := facts.FaultsByEffect(p.in.Plan)
+	for _, s := range effective { // one event may stand for two steps, such as a crash and a wipe
 		if facts.InForce(s).Overlaps(recent) && !slices.Contains(before.Faults, s.Kind) {
 			before.Faults = append(before.Faults, s.Kind)
 		}
@@ -83,8 +80,9 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 	for _, v := range p.in.Vacancies {
 		// A call that meets the loss of a leader may have been sent just before it.
 		if v.LostVotes != nil && v.Span.Overlaps(span{From: i.From, To: max(i.From, i.To) + p.in.Bounds.Sync}) {
-			cause := verdict.Event{T: v.LostVotes.At, Text: claim.NoElection(*v.LostVotes).String()}
-			before.Events = slices.Insert(before.Events, 0, cause)
+			text := fmt.Sprintf("%s, so %s could not elect a leader: only %s could vote.", v.LostVotes.Loss(),
+				words.ListOf(v.LostVotes.Group), words.ListOf(v.LostVotes.Voters))
+			before.Events = slices.Insert(before.Events, 0, verdict.Event{T: v.LostVotes.At, Text: text})
 			break
 		}
 	}
@@ -95,7 +93,7 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 func kindsFirst(faults []event) []event {
 	var first, rest []event
 	for _, h := range faults {
-		if disrupts(h.kind) && !slices.ContainsFunc(first, func(f event) bool { return f.kind == h.kind }) {
+		if disrupts(h.Kind) && !slices.ContainsFunc(first, func(f event) bool { return f.Kind == h.Kind }) {
 			first = append(first, h)
 		} else {
 			rest = append(rest, h)
@@ -110,80 +108,8 @@ func disrupts(kind run.Kind) bool {
 	return !kind.HasOnly(slows | run.AffectsDatagrams | run.ResetsConnections)
 }
 
-// hitsLeader reports whether a fault's only target was the leader.
-func (p Precedents) hitsLeader(h event) bool {
-	term := p.leaders.termDuring(span{From: h.T, To: h.T})
-	return term >= 0 && slices.Equal(h.machines, []string{p.leaders.terms[term].leader})
-}
-
-// describe returns the sentence about a fault, and says if its only target was the leader.
-func (p Precedents) describe(h event) string {
-	text := h.Clauses[0].Text
-	if !p.hitsLeader(h) {
-		return text
-	}
-	before, after, isNamed := strings.Cut(text, h.machines[0]+" ")
-	isInSubject := before == "" || h.kind.Family() == run.ClockFamily
-	if isNamed && isInSubject {
-		return before + h.machines[0] + ", the leader, " + after
-	}
-	return text
-}
-
-// FaultsDuring describes the faults and the routine operations that were in force at some time in a period, and the
-// clients that fell silent in it. others has the rest of the run's faults. It needs neither the input's operations nor
-// its lists.
-func FaultsDuring(in Input, period span) (inForce, others []account.Fault) {
-	p := Precedents{in: in, leaders: newDiagnosis(in)}
-	for _, h := range append(faultEvents(in), requestEvents(in)...) {
-		begins := period.From <= h.T && h.T < period.To
-		continues := h.T < period.From && h.during.To > period.From
-		fault := account.Fault{
-			Kind: cmp.Or(h.kind, requestClass), Machines: h.machines, OfLeader: p.hitsLeader(h),
-			Sentence: p.describe(h),
-		}
-		switch {
-		case h.kind.Ends():
-		case begins || continues:
-			inForce = append(inForce, fault)
-		case h.role == disturbance || h.kind.IsOperation():
-			others = append(others, fault)
-		}
-	}
-	for _, exit := range in.Plan.Exits {
-		text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
-		fault := account.Fault{Kind: account.Exit, Machines: []string{exit.Machine}, Sentence: text}
-		if exit.At >= period.From {
-			inForce = append(inForce, fault)
-		} else {
-			others = append(others, fault)
-		}
-	}
-	for _, h := range silences(in) {
-		if h.span.Overlaps(period) {
-			inForce = append(inForce, account.Fault{Kind: account.Silence, Sentence: h.clauses[0].text})
-		}
-	}
-	return append(inForce, serverDeaths(in, period)...), others
-}
-
-// serverDeaths describes the servers of persistent instances that stopped listening in a period, if any did.
-func serverDeaths(in Input, period span) []account.Fault {
-	isDeath := func(r *model.Record) bool {
-		return r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service)
-	}
-	var times []time.Duration
-	for i := range in.History.Records {
-		if r := &in.History.Records[i]; isDeath(r) && period.Holds(r.T) {
-			times = append(times, r.T)
-		}
-	}
-	if len(times) == 0 {
-		return nil
-	}
-	text := fmt.Sprintf("Servers of persistent instances stopped %s, first at %s.",
-		words.Counted(len(times), "time"), words.Tenths(times[0]))
-	return []account.Fault{{Kind: account.Death, Sentence: text}}
+func shareName(some, others []string) bool {
+	return slices.ContainsFunc(some, func(name string) bool { return slices.Contains(others, name) })
 }
 
 // lastAction describes the last action in a period that may concern some evidence, and counts the earlier ones. It

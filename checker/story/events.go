@@ -3,191 +3,151 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"muster/checker/account"
 	"muster/checker/facts"
-	"muster/checker/story/claim"
+	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
 )
 
-// event is a sentence about a fault, or about something that a node logged.
+// event is a fault or a routine operation.
 type event struct {
-	Sentence
-	// class is the noun by which events of its kind are counted: "election".
-	class    string
-	machines []string
+	account.Fault
 	// during is when it may have had an effect.
 	during span
-	role   role
-	// kind is that of a fault, and otherwise empty.
-	kind run.Kind
+	// disturbs is set for a fault that had an effect.
+	disturbs bool
 }
 
-// role says whether an event can explain a harm.
-type role int
+// Faults describes the faults, the routine operations, the exits and the deaths of clients and servers in a run. inForce
+// has those of a period, and others the rest. It does not need the input's operations.
+func Faults(in Input, period span) (inForce, others []account.Fault) {
+	all := slices.Concat(faultEvents(in), requestEvents(in), silences(in), serverDeaths(in))
+	for _, exit := range in.Plan.Exits {
+		text := fmt.Sprintf("%s exited at %s.", exit.Machine, words.Tenths(exit.At))
+		all = append(all, newEvent(account.Exit, span{From: exit.At, To: facts.Never}, text, exit.Machine))
+	}
+	for _, e := range all {
+		continues := e.At < period.From && e.during.To > period.From
+		if begins := period.From <= e.At && e.At < period.To; begins || continues {
+			inForce = append(inForce, e.Fault)
+		} else {
+			others = append(others, e.Fault)
+		}
+	}
+	return inForce, others
+}
+
+func newEvent(kind run.Kind, during span, sentence string, machines ...string) event {
+	fault := account.Fault{Kind: kind, Machines: machines, At: during.From, Sentence: sentence}
+	return event{Fault: fault, during: during}
+}
+
+// silences describes the clients that fell silent on purpose, with one event for those that did so together.
+func silences(in Input) (all []event) {
+	clientsFrom := map[time.Duration][]string{}
+	for client, periods := range facts.Silences(in.History, in.End) {
+		for _, s := range periods {
+			if from := s.From.Round(time.Second / 10); !model.OfRollCall(client, model.Service{}) {
+				clientsFrom[from] = append(clientsFrom[from], client)
+			}
+		}
+	}
+	for _, at := range slices.Sorted(maps.Keys(clientsFrom)) {
+		clients := words.SortedNames(clientsFrom[at])
+		subject := "The client "
+		if len(clients) > 1 {
+			subject = "The clients "
+		}
+		text := fmt.Sprintf("%s%s fell silent at %s.", subject, words.SomeOf(clients), words.Tenths(at))
+		all = append(all, newEvent(account.Silence, span{From: at, To: at}, text))
+	}
+	return all
+}
+
+// serverDeaths describes the servers of persistent instances that stopped listening.
+func serverDeaths(in Input) (all []event) {
+	for i := range in.History.Records {
+		if r := &in.History.Records[i]; r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service) {
+			text := fmt.Sprintf("The server of a persistent instance stopped at %s.", words.Tenths(r.T))
+			all = append(all, newEvent(account.Death, span{From: r.T, To: r.T}, text))
+		}
+	}
+	return all
+}
 
 const (
-	background role = iota
-	// disturbance is a fault that had an effect.
-	disturbance
-	// stateChange is a node's replacing or losing its state.
-	stateChange
+	// maxDelays is how many delays of one fault are events of their own.
+	maxDelays = 3
+	// delaysAfter is how long before a delay the operation that it affects may have been called.
+	delaysAfter = 3 * time.Second
 )
 
-// eventsOf returns the faults, operations, elections and restarts of a run, in order. For the nodes that watched
-// selects, it adds where they got their state from.
-func eventsOf(in Input, watched func(node string) bool) []event {
-	all := slices.Concat(faultEvents(in), requestEvents(in), elections(in), voterEvents(in), nodeEvents(in, watched))
-	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.T, b.T) })
-	return all
-}
-
-// loggedEvent returns the event that a node's log line reports. what follows the node's name.
-func loggedEvent(e run.NodeEvent, class, what string) event {
-	shown := fmt.Sprintf("%s logged %s at %s", e.Machine, e.Name, words.Seconds(e.T))
-	if state := e.Text("state"); state != "" {
-		shown += ": " + state
-	}
-	logged := stating(claim.Logged{Node: e.Machine, Event: e.Name, At: e.T, Did: what}, shown)
-	h := event{sentence(e.T, "", logged), class, []string{e.Machine}, span{From: e.T, To: e.T}, stateChange, ""}
-	if e.Name == run.EventRaftState {
-		h.role = background
-	}
-	return h
-}
-
-// elections describes the changes of leader. A leader that a fault took down does not step down as well.
-func elections(in Input) (all []event) {
-	leader, leading := "", false
-	var elected time.Duration
-	for _, e := range in.Events {
-		if e.Name == run.EventNodeStart && e.Machine == leader {
-			leading = false
-		}
-		if e.Name != run.EventRaftState {
-			continue
-		}
-		leads := e.Text("state") == "leader"
-		switch {
-		case leads && leader == "" && in.Run.Stage == "live" && e.Text("by") == "muster":
-			// The first poll of a running cluster finds a leader that may have been elected long ago.
-			all = append(all, loggedEvent(e, "election", "was the leader"))
-		case leads && leader == "":
-			all = append(all, loggedEvent(e, "election", "became leader"))
-		case leads && leader != e.Machine:
-			all = append(all, loggedEvent(e, "election", "was elected"))
-		case leads:
-			all = append(all, loggedEvent(e, "election", "was elected again"))
-		case e.Machine == leader && leading && e.Text("state") != "shutdown" && !wentDown(in, leader, elected, e.T):
-			all, leading = append(all, loggedEvent(e, "step-down", "stepped down")), false
-		}
-		if leads {
-			leader, leading, elected = e.Machine, true, e.T
-		}
-	}
-	return all
-}
-
-// voterEvents describes the changes of the voters that the cluster made without an operator.
-func voterEvents(in Input) (all []event) {
-	for _, change := range in.VoterChanges {
-		var did []string
-		if len(change.Lost) > 0 {
-			did = append(did, "removed "+words.ListOf(change.Lost)+" from the voters")
-		}
-		if len(change.Gained) > 0 {
-			did = append(did, "added "+words.ListOf(change.Gained)+" to the voters")
-		}
-		logged := run.NodeEvent{T: change.Logged, Machine: change.Leader, Name: run.EventRaftVoters}
-		e := loggedEvent(logged, "voter change", words.ListOf(did))
-		e.role, e.machines = background, slices.Concat(change.Lost, change.Gained)
-		all = append(all, e)
-	}
-	return all
-}
-
-// wentDown reports whether a fault ended a node's program, or started it again, between two moments.
-func wentDown(in Input, node string, from, to time.Duration) bool {
-	return slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
-		return s.HadEffect && from < s.At && s.At <= to && (s.Kind.NeedsBoot() || s.Kind.HasOnly(run.Boots)) &&
-			slices.Contains(s.Machines, node)
-	})
-}
-
-// nodeEvents describes the restarts that no step of the plan explains, the nodes that left Raft, and where watched
-// nodes got their state.
-func nodeEvents(in Input, watched func(node string) bool) (all []event) {
-	started := map[string]time.Duration{}
-	for _, e := range in.Events {
-		switch {
-		case e.Name == run.EventNodeStart:
-			last, again := started[e.Machine]
-			planned := func(s run.Injection) bool {
-				began := cmp.Or(s.Began, s.At) // a step may wait until the node serves
-				return s.Skipped == "" && last < began && began <= e.T && slices.Contains(s.Machines, e.Machine) &&
-					slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot)
-			}
-			started[e.Machine] = e.T
-			if again && !slices.ContainsFunc(in.Plan.Injections, planned) {
-				all = append(all, loggedEvent(e, "restart", "started again"))
-			}
-		case e.Name == run.EventRaftHalt:
-			all = append(all, loggedEvent(e, "Raft halt", "left Raft after a failed append"))
-		case !watched(e.Machine):
-		case e.Name == run.EventRaftSnapshot && e.Text("state") == "restored":
-			all = append(all, loggedEvent(e, "snapshot restore", "restored a snapshot"))
-		case e.Name == run.EventRaftJoin:
-			all = append(all, loggedEvent(e, "join", "joined the cluster with an empty data folder"))
-		}
-	}
-	return all
-}
-
-// faultEvents describes the injected faults. A step that only ends faults is part of their sentences.
+// faultEvents describes the injected faults. A step that only ends faults is part of their sentences, but a boot may
+// need its own.
 func faultEvents(in Input) (all []event) {
 	merged := map[int]bool{}
 	slowRemedies := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
 		return !s.Ends() || s.Began <= 0
 	})
+	delaysOf, _ := facts.Grouped(in.Delays, func(d run.Delay) int { return d.Fault - 1 }, cmp.Compare[int])
+	states := slices.DeleteFunc(slices.Clone(in.Events), func(e run.NodeEvent) bool {
+		return e.Name != run.EventRaftState && e.Name != run.EventNodeStart
+	})
 	for i, s := range in.Plan.Injections {
-		if s.Skipped != "" || merged[i] || impliedByFaults(in.Plan, s) {
+		isImplied := s.Ends() && !slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot)
+		if s.Skipped != "" || merged[i] || isImplied {
 			continue
 		}
-		h := event{class: string(s.Kind) + " fault", machines: s.Machines, during: facts.InForce(s), kind: s.Kind}
-		if s.HadEffect && s.Harms() {
-			h.role = disturbance
-		}
-		if s.Kind.IsOperation() {
-			h.class = string(s.Kind) + " step"
-		}
-		boots := bootsAfter(in.Plan, i)
 		stated := asBegun(slowRemedies, s)
-		step := stating(claim.Fault{Run: &in.Run, Step: stated, Booted: len(boots) > 0}, citeFault(s))
+		boots := bootsAfter(in.Plan, i)
+		e := newEvent(s.Kind, facts.InForce(s), describeStep(in.Run, stated, len(boots) > 0), s.Machines...)
+		e.disturbs = s.HadEffect && s.Harms()
 		if len(boots) == 1 {
-			boot := in.Plan.Injections[boots[0]]
-			if both := (claim.Reboot{Run: &in.Run, Step: stated, Boot: asBegun(slowRemedies, boot)}); both.Fits() {
-				merged[boots[0]], step = true, stating(both, citeFault(s)+"; "+citeFault(boot))
-				if !boot.Kind.HasOnly(run.Boots) {
-					h.class = fmt.Sprintf("%s and %s fault", s.Kind, boot.Kind)
-				}
+			if text, fits := describeReboot(in.Run, stated, asBegun(slowRemedies, in.Plan.Injections[boots[0]])); fits {
+				merged[boots[0]] = true
+				e.Sentence = text
 			}
 		}
-		each, summary := describeDelays(in.Delays, i+1)
-		if s.Losses != "" {
-			summary = append(summary, stating(claim.Losses{Step: s}, citeFault(s)))
+		if e.OfLeader = slices.Equal(s.Machines, []string{leaderAt(states, s.At)}); e.OfLeader {
+			e.Sentence = withLeader(e.Fault)
 		}
-		if !s.Kind.HasOnly(run.DelaysGoroutine) || len(each) == 0 { // otherwise the delay says it all
-			h.Sentence = sentence(stated.At, "", append([]clause{step}, summary...)...)
-			all = append(all, h)
+		delays := delaysOf[i]
+		if len(delays) > maxDelays {
+			delays = nil
 		}
-		for _, one := range each {
-			all = append(all, event{one, "delay", s.Machines, span{From: one.T - delaysAfter, To: one.T},
-				disturbance, s.Kind})
+		if !s.Kind.HasOnly(run.DelaysGoroutine) || len(delays) == 0 { // otherwise the delay says it all
+			all = append(all, e)
+		}
+		for _, d := range delays {
+			e = newEvent(s.Kind, span{From: d.T - delaysAfter, To: d.T},
+				fmt.Sprintf("At %s on %s.", words.Seconds(d.T), d), s.Machines...)
+			e.At = d.T
+			e.disturbs = true
+			all = append(all, e)
 		}
 	}
 	return all
+}
+
+// leaderAt returns the node that was the last to be elected before a moment, unless it has stepped down or started again
+// since. states holds the nodes' starts and changes of state.
+func leaderAt(states []run.NodeEvent, at time.Duration) (leader string) {
+	for _, e := range states {
+		switch {
+		case e.T >= at:
+			return leader
+		case e.Text("state") == "leader":
+			leader = e.Machine
+		case e.Machine == leader:
+			leader = ""
+		}
+	}
+	return leader
 }
 
 // asBegun returns a step with the time at which it began if it is a remedy, or else at which its remedy did. A slow
@@ -205,10 +165,6 @@ func asBegun(slowRemedies []run.Injection, s run.Injection) run.Injection {
 		}
 	}
 	return s
-}
-
-func citeFault(s run.Injection) string {
-	return fmt.Sprintf("fault at %s: %s; %s", words.Seconds(s.At), s.Text, cmp.Or(s.Evidence, "no evidence"))
 }
 
 // bootsAfter returns the indices of the steps that booted the machines which the i-th step took down.
@@ -230,25 +186,4 @@ func bootsAfter(plan run.Plan, i int) (boots []int) {
 		}
 	}
 	return boots
-}
-
-// impliedByFaults reports whether a step only ends faults in the usual way, so that their own sentences say it all. A
-// boot is never implied, because the node starts afresh.
-func impliedByFaults(plan run.Plan, s run.Injection) bool {
-	if s.IsSelective && len(s.Machines) == 0 { // other faults hold them
-		return true
-	}
-	if !s.Ends() || s.Kind.Has(run.HealsNetwork) || slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot) {
-		return s.Kind.Has(run.HealsNetwork)
-	}
-	var freed []string
-	for _, fault := range plan.Injections {
-		lingers := fault.Kind.Has(run.Preempts) && fault.At <= s.At && s.At < fault.Until &&
-			fault.Until <= s.At+delaysAfter
-		if (fault.Until == s.At || lingers) && slices.Index(fault.Kind.UndoneBy(), s.Kind) == 0 {
-			freed = append(freed, fault.Machines...)
-		}
-	}
-	notFreed := func(machine string) bool { return !slices.Contains(freed, machine) }
-	return len(freed) > 0 && !slices.ContainsFunc(s.Machines, notFreed)
 }

@@ -13,8 +13,8 @@ import (
 // maxRequest limits the length of a script's request in a sentence.
 const maxRequest = 140
 
-// requestClass is the class of requestEvents.
-const requestClass = "request"
+// requestKind is the kind of requestEvents.
+const requestKind = "request"
 
 // requestEvents describes the routine operations of scripts. Those of the plan are described as its steps.
 func requestEvents(in Input) (all []event) {
@@ -26,10 +26,7 @@ func requestEvents(in Input) (all []event) {
 		if next := slices.IndexFunc(in.Routine[n+1:], sameSubject(r)); next >= 0 {
 			during.To = in.Routine[n+1+next].Invoked.T
 		}
-		shown := fmt.Sprintf("operation %d of %s at %s, %s: %s", r.Invoked.Op, r.Invoked.Client, r.Invoked.Node,
-			facts.Between(r.Invoked.T, r.Completed.T), r.Completed.Phase)
-		text := plain(describeRoutine(in.Routine[:n+1]), shown)
-		all = append(all, event{Sentence: sentence(r.Invoked.T, "", text), class: requestClass, during: during})
+		all = append(all, newEvent(requestKind, during, describeRoutine(in.Routine[:n+1])))
 	}
 	return all
 }

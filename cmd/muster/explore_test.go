@@ -36,7 +36,6 @@ func TestExploreFindsADefect(t *testing.T) {
 		"--runs", "500", "--jobs", "2", "--out", t.TempDir())
 	require.Equal(t, exit.Unexpected, code, stderr)
 	require.Regexp(t, `Violates[^.]*linearizable`, stdout)
-	require.LessOrEqual(t, strings.Count(stdout, "\n"), 25)
 	require.NotContains(t, stdout, "muster's own node")
 	folder := foundIn(t, stdout)
 	require.Regexp(t, `next +muster explain .*\n$`, stdout)

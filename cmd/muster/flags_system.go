@@ -155,7 +155,7 @@ func fileFlag(command *cobra.Command, file *string, name, advice, usage string) 
 
 // verboseFlag adds --verbose, which isVerbose reads.
 func verboseFlag(command *cobra.Command) {
-	command.Flags().BoolP("verbose", "v", false, "also print each check, what was left out, and the story")
+	command.Flags().BoolP("verbose", "v", false, "also print each check, what was left out, and the figures")
 }
 
 func isVerbose(command *cobra.Command) bool {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
 	"muster/checker/consistency"
 	"muster/checker/exit"
 	"muster/cmd/muster/stored"
@@ -87,9 +86,9 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 		CombinedOutput()
 	require.Regexp(t, `— crash n1\n +1s — on n1, /log vanished \(4 bytes\)`, string(log))
 	folder := strings.Trim(string(regexp.MustCompile(`muster explain (.*)`).FindSubmatch(log)[1]), "'")
-	sentences, _, err := checker.ReadStory(run.Folder(folder))
+	page, err := os.ReadFile(run.Folder(folder).Path(run.ReportFile))
 	require.NoError(t, err)
-	require.Contains(t, sentences[1].Text, "n1 lost power at 1.0 s and stayed down. On n1, /log vanished (4 bytes).")
+	require.Regexp(t, `(?s)n1 lost power at 1.0.s and stayed down.*on n1, /log vanished \(4 bytes\)`, string(page))
 
 	expect := func(wantCode int, want string, command ...string) {
 		t.Helper()

@@ -11,7 +11,6 @@ import (
 	"muster/checker/exit"
 	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/reports"
 )
 
 // Real etcd loses its leader under virtual time. The matrix replays and explores it.
@@ -24,12 +23,12 @@ func TestSimulatedEtcd(t *testing.T) {
 	requireElection(t, filepath.Join(out, "leader-isolated-etcd-3.6.18-seed1"))
 }
 
-// requireElection checks that a run's story has a change of leader, which it learns from the servers' logs.
+// requireElection checks that a run's figures have a change of leader, which muster learns from the servers' logs.
 func requireElection(t *testing.T, folder string) {
 	t.Helper()
-	sentences, _, err := checker.ReadStory(run.Folder(folder))
+	figures, err := checker.ReadFigures(run.Folder(folder))
 	require.NoError(t, err)
-	require.Contains(t, reports.Paragraph{Sentences: sentences}.Text(), "was elected")
+	require.NotEmpty(t, figures.Failovers)
 }
 
 // Consul loses its leader and its power, replays, and is explored. A run that cannot pass is shrunk to its cause.

@@ -127,7 +127,7 @@ func requireWholeReport(t *testing.T, folder run.Folder) {
 	succeeding(t, "report", string(folder))
 	page, err := os.ReadFile(folder.Path(run.ReportFile))
 	require.NoError(t, err)
-	parts := []string{`id="told"`, `id="timeline"`, `id="verdicts"`, "Raft (CP)", "Distro (AP)", "Clients:"}
+	parts := []string{`class="paths"`, `id="timeline"`, `id="verdicts"`, "Raft (CP)", "Distro (AP)"}
 	for _, part := range parts {
 		require.True(t, strings.Contains(string(page), part), "the report of %s lacks %s", folder, part)
 	}
@@ -148,7 +148,7 @@ func requireWholeTrace(t *testing.T, folder run.Folder) {
 func requireSameVerdicts(t *testing.T, folder run.Folder, wantCode int) {
 	t.Helper()
 	outcomes := func() map[verdict.Property]verdict.Outcome {
-		_, verdicts, err := checker.ReadStory(folder) // as they are stored
+		verdicts, err := checker.ReadStoredVerdicts(folder)
 		require.NoError(t, err)
 		byProperty := map[verdict.Property]verdict.Outcome{}
 		for _, v := range verdicts {

@@ -51,7 +51,7 @@ func (m withOwnState) Run() int {
 //	exits CODE muster ARGS…   runs a command, which must exit with CODE
 //	session CODE FILE         runs each line of FILE that begins with "$ ", which must exit with CODE, and prints the
 //	                          lines with their output; follow it with "cmp stdout FILE"
-//	fits LINES                checks that the last output has at most LINES lines of 120 columns
+//	fits                      checks that the last output has whole lines of at most 120 columns
 //	plainjson FOLDER          checks that each file named *.json below FOLDER is plain JSON
 //	next CODE                 runs the one next command of the last output, which must exit with CODE
 //	accept REPORT FILE        appends the known failures that a report offers to FILE
@@ -190,16 +190,10 @@ func shellWords(text string) []string {
 	return words
 }
 
-// openingTable matches the table of a failed run, which has lines of its own.
-var openingTable = regexp.MustCompile(`(FAILED\n\n)(?:.+\n){1,2} {10,}.+\n(?:.+\n){1,10}\n`)
-
-func fits(ts *testscript.TestScript, _ bool, args []string) {
-	limit, err := strconv.Atoi(args[0])
-	ts.Check(err)
-	out := ts.ReadFile("stdout")
-	lines := strings.Count(openingTable.ReplaceAllString(out, "$1"), "\n")
-	if lines > limit || regexp.MustCompile(".{121}").MatchString(out) {
-		ts.Fatalf("the output exceeds %d lines of 120 columns", limit)
+// fits checks that the output fits the width of a terminal, and that nothing is cut from its lines.
+func fits(ts *testscript.TestScript, _ bool, _ []string) {
+	if regexp.MustCompile(".{121}|…").MatchString(ts.ReadFile("stdout")) {
+		ts.Fatalf("the output has a line that is cut, or exceeds 120 columns")
 	}
 }
 

@@ -2,7 +2,7 @@ package run
 
 import "slices"
 
-// Effects is a set of things that a fault does. Stages inject effects, and checkers, stories and searches ask about
+// Effects is a set of things that a fault does. Stages inject effects, and checkers, reports and searches ask about
 // them. Code names a kind only for what its effects do not say: the shape of a cut, which operation it is, or whether a
 // search draws it.
 type Effects uint64

@@ -1,4 +1,4 @@
-// Package words formats counts, times and names in the same way for verdicts, stories and reports.
+// Package words formats counts, times and names in the same way for verdicts and reports.
 package words
 
 import (
@@ -56,7 +56,7 @@ func SortedNames(names []string) []string {
 	}))
 }
 
-// Tenths formats a time for a story: "15.4 s".
+// Tenths formats a time for a sentence: "15.4 s".
 func Tenths(t time.Duration) string { return fmt.Sprintf("%.1f s", t.Seconds()) }
 
 // Bound formats a limit without trailing zeros: "15 s", "2.5 s". From a second on, it rounds to milliseconds.

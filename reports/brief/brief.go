@@ -1,5 +1,5 @@
-// Package brief is the one presentation of a failed run: for terminals, Go tests, JUnit files and the top of reports.
-// It says what clients suffered, which limit that exceeds, what came before, and what to do next.
+// Package brief is the one presentation of a run: for terminals, Go tests, JUnit files and the top of reports. Of a
+// failure it says what clients suffered, which limit that exceeds, what came before, and what to do next.
 package brief
 
 import (
@@ -18,10 +18,13 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
+	"muster/reports/opening"
 )
 
-// Brief says what went wrong in one run.
+// Brief says what happened in one run.
 type Brief struct {
+	// Table is empty if the caller wants only what went wrong.
+	Table opening.Table
 	// Items come in the order of importance. More counts the incidents that were left out.
 	Items []Item
 	More  int
@@ -57,13 +60,8 @@ const (
 	Holds     = "holds"
 )
 
-// Note is a short statement. Its reason is left out if space is short.
-type Note struct {
-	Label, Text, Why string
-	// IsResult is set for a figure that the user has asked for, or must not miss. It is never joined with other
-	// kinds of note.
-	IsResult bool
-}
+// Note is a short statement, with its reason if it has one.
+type Note struct{ Label, Text, Why string }
 
 // Short returns the note without its reason.
 func (n Note) Short() string { return strings.TrimPrefix(n.Label+": "+n.Text, ": ") }
@@ -151,9 +149,6 @@ func (b Brief) Result() string {
 
 // Fails reports whether the item fails its run.
 func (i Item) Fails() bool { return i.Label != Known && i.Label != Undecided }
-
-// isIncident reports whether the item is a violation of a property, known or not.
-func (i Item) isIncident() bool { return i.Label != Missed && i.Label != Undecided && i.Label != Holds }
 
 // ofVerdict describes an unexpected verdict without incidents, such as a violation in a Go test.
 func ofVerdict(v verdict.Verdict) Item {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/model/words"
 )
 
 // generator draws briefs.
@@ -18,11 +19,11 @@ type generator struct{ *rand.Rand }
 // text returns up to some words. A few are longer than a line, or grow when they are escaped.
 func (g generator) text(maxWords int) string {
 	all := []string{"n1", "lacks", "12.5 s", "an-instance,", "größer", "\x1b[31m", "a\nb", strings.Repeat("x", 130)}
-	words := make([]string, 1+g.IntN(1+g.IntN(maxWords)))
-	for n := range words {
-		words[n] = all[g.IntN(len(all)-g.IntN(2))]
+	drawn := make([]string, 1+g.IntN(1+g.IntN(maxWords)))
+	for n := range drawn {
+		drawn[n] = all[g.IntN(len(all)-g.IntN(2))]
 	}
-	return strings.Join(words, " ")
+	return strings.Join(drawn, " ")
 }
 
 func (g generator) before() (b verdict.Before) {
@@ -58,38 +59,25 @@ func (g generator) withOneIncident(cause string) Brief {
 	return b
 }
 
-func TestNotesGiveWayBeforeWhatWentWrong(t *testing.T) {
-	missed := "Your objective dead_listed: " + strings.Repeat("a word ", 20) + "ends."
-	b := Brief{Holding: "11 other checks hold.", More: 1, Items: []Item{
-		{Label: Missed, Text: missed, Before: verdict.Before{Events: []verdict.Event{{Text: "n1 lost power."}}}},
-		{Label: "stuck", Text: strings.Repeat("stuck ", 16), Violates: "Violates no-ghost and expiry."},
-	}}
-	for _, label := range []string{"met", "excused", "phases"} {
-		b.Notes = append(b.Notes, Note{Label: label, Text: "a figure", IsResult: true},
-			Note{Text: "a remark on " + label + strings.Repeat(" and more", 6)})
-	}
-	lines := b.Screen("title", Row{"phases", "p"}, Row{"report", "r"}, Row{"next", "n"})
-	screen := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-	require.Len(t, lines, MaxLines)
-	require.Contains(t, screen, missed)
-	require.Contains(t, screen, "11 other checks hold. The report has 3 more notes.")
-	require.NotContains(t, screen, "…")
-}
+func unspaced(text string) string { return strings.Join(strings.Fields(text), "") }
 
-func TestEveryBriefWithOneIncidentFits(t *testing.T) {
+func TestNothingIsCutFromAScreen(t *testing.T) {
 	for seed := range uint64(100) {
 		g := generator{rand.New(rand.NewPCG(seed, 0))}
 		b := g.withOneIncident("ENOSPC")
 		lines := b.Screen(g.text(20), Row{"report", "r"}, Row{"next", "n"})
 		screen := fmt.Sprintf("seed %d:\n%s", seed, strings.Join(lines, "\n"))
-		require.LessOrEqual(t, len(lines), MaxLines, screen)
 		for _, line := range lines {
 			require.LessOrEqual(t, utf8.RuneCountInString(line), 120, screen)
 		}
 		require.Contains(t, screen, b.Result())
-		require.Contains(t, strings.Join(strings.Fields(screen), ""), "ENOSPC", screen)
+		require.Contains(t, unspaced(screen), "ENOSPC", screen)
 		for _, item := range b.Items {
 			require.Contains(t, screen, "\n  "+item.Label+"  ")
+			require.Contains(t, unspaced(screen), unspaced(words.Visible(item.Text+item.Example+item.Limit)))
+		}
+		for _, note := range b.Notes {
+			require.Contains(t, unspaced(screen), unspaced(words.Visible(note.String())))
 		}
 		require.Equal(t, "  next    n", lines[len(lines)-1])
 	}

@@ -9,12 +9,9 @@ import (
 
 // This file words what a table says about a team's own applications.
 
-// requestsKey identifies the row of the requests to the consumers.
-var requestsKey = account.Row{Use: "requests"}
-
-// requestsRow returns that row. Requests belong to no node, so only the first side has a cell.
+// requestsRow returns the row of the requests to the consumers. They belong to no node, so only the first side has a cell.
 func requestsRow(columns []account.Column) Row {
-	row := Row{Name: string(requestsKey.Use), key: requestsKey, Cells: make([]Cell, len(columns))}
+	row := Row{Name: string(account.RequestsRow.Use), key: account.RequestsRow, Cells: make([]Cell, len(columns))}
 	for i, c := range columns {
 		if c.Requests != nil {
 			row.Cells[i] = requestsCell(*c.Requests)
@@ -37,7 +34,7 @@ func requestsCell(r account.Requests) Cell {
 		orElse("%d/%d failed, %s", r.Failed, r.Sent, Length(r.Outage))
 }
 
-// ofApplications returns the sentences of the footer about the applications.
+// ofApplications returns the remarks about the applications.
 func ofApplications(t *account.Table) (sentences []string) {
 	if len(t.Killed) > 0 {
 		killed := words.SortedNames(t.Killed)
@@ -50,15 +47,6 @@ func ofApplications(t *account.Table) (sentences []string) {
 	}
 	if t.Requests == nil {
 		return append(sentences, "The calls are those of muster's own clients.")
-	}
-	shown := 0
-	for _, c := range t.Columns() {
-		if c.Requests != nil {
-			shown += c.Requests.Failed
-		}
-	}
-	if shown < t.Requests.Failed {
-		sentences = append(sentences, "Requests in the whole plan: "+requestsCell(*t.Requests).Text+".")
 	}
 	return append(sentences, "The other rows are about muster's own clients.")
 }

@@ -129,7 +129,7 @@ func cellOf(cell account.Cell, c account.Column) Cell {
 		return calls
 	case cell.Flawed == nil && calls.state == worked && cell.Back == nil:
 		return plain(worked, "up to date")
-	case cell.Flawed == nil, cell.Flawed.WithinLease && calls.state >= impaired:
+	case cell.Flawed == nil:
 		return calls
 	}
 	lists := listsCell(*cell.Flawed, c)
@@ -144,9 +144,11 @@ func callsCell(cell account.Cell, c account.Column) Cell {
 	switch {
 	case len(cell.Stuck) > 0:
 		return stuckCell(cell)
-	case total == 0:
+	case !cell.WasTried():
 		return plain(unknown, "no calls")
-	case cell.Failed+cell.Open == total:
+	case total == 0 && !cell.WasServed():
+		return plain(stopped, "none succeeded").inFull("test calls failed")
+	case total > 0 && cell.Failed+cell.Open == total && !cell.WitnessServed:
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
 	case len(cell.Stopped) > 0:
 		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped))
@@ -194,6 +196,10 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 	unserved := cell.Failed + cell.Open
 	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
 	switch {
+	case total == 0 && cell.WitnessUnserved:
+		rest = plain(impaired, "some test calls failed")
+	case total == 0:
+		rest = rest.inFull("test calls succeeded")
 	case unserved == 1:
 		rest = plain(impaired, "one failed").inFull("1 of %d failed", total)
 	case unserved > 1:
@@ -206,7 +212,7 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 	case total == 1:
 		rest = rest.inFull("1 of 1 succeeded")
 	}
-	if cell.Outage == 0 {
+	if onlyWaited := unserved == 0 && !cell.WitnessUnserved; cell.Outage == 0 || onlyWaited {
 		return rest
 	}
 	outage := outageCell(impaired, cell, c)
@@ -238,31 +244,29 @@ func outageCell(s state, cell account.Cell, c account.Column) Cell {
 }
 
 func listsCell(f account.Flawed, c account.Column) Cell {
-	instances := flawedInstances(f)
-	longest := f.Whole
+	instances := words.Counted(f.Instances, f.Flaw+" instance")
+	few := fmt.Sprint(f.Instances, " ", f.Flaw)
+	if f.OfRollCall {
+		instances = f.Flaw + " test instances"
+		few = instances
+	}
+	longest := Length(f.Whole)
 	switch {
 	case f.WithinLease: // the system works as it should
-		return timed(worked, "dead ones expired in", longest).
-			inFull("%s expired on time, after %s", instances, Length(longest)).
-			orElse("%d expired on time, after %s", f.Instances, Length(longest))
+		return timed(worked, "dead ones listed for", f.Whole).
+			inFull("%s listed for up to %s", instances, longest).
+			orElse("%s listed for up to %s", few, longest)
 	case f.ToTheEnd:
 		return plain(stuck, "some "+f.Flaw+" to the end").
-			inFull("%s to the end", instances).
-			orElse("%d %s to the end", f.Instances, f.Flaw)
-	case f.Inherited && f.Until < c.To:
+			inFull("%s for up to %s, to the end", instances, longest).
+			orElse("%s for up to %s, to the end", few, longest)
+	case f.IsRecovery(c):
 		return timed(impaired, "up to date after", f.Until-c.From)
 	}
-	whose := ""
-	if f.OfRollCall {
-		whose = " (muster's own)"
-	}
-	return timed(impaired, "some "+f.Flaw+" for", longest).
-		inFull("%s for up to %s%s", instances, Length(longest), whose).
-		orElse("%d %s for up to %s%s", f.Instances, f.Flaw, Length(longest), whose)
+	return timed(impaired, "some "+f.Flaw+" for", f.Whole).
+		inFull("%s for up to %s", instances, longest).
+		orElse("%s for up to %s", few, longest)
 }
-
-// flawedInstances counts the instances with a flaw: "2 missing instances".
-func flawedInstances(f account.Flawed) string { return words.Counted(f.Instances, f.Flaw+" instance") }
 
 func compareCells(a, b Cell) int {
 	return cmp.Or(cmp.Compare(a.state, b.state), cmp.Compare(a.took, b.took))

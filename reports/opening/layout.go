@@ -1,6 +1,7 @@
 package opening
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,15 +12,9 @@ import (
 // gap is the least space before each column of a terminal.
 const gap = 2
 
-// Lines returns the table without its caption for a terminal, with control characters escaped. If it is too wide, the
-// longest cells get narrower words, and are then wrapped.
-func (t Table) Lines() []string { return t.lines(Cell.narrowed) }
-
-// FewLines is like Lines, but the longest cells keep only their worst news instead of being wrapped.
-func (t Table) FewLines() []string { return t.lines(Cell.short) }
-
-// lines lays out the table. shorter returns the text of a cell that does not fit its column.
-func (t Table) lines(shorter func(Cell) string) (lines []string) {
+// Lines returns the table without its faults and its caption for a terminal, with control characters escaped. If it is
+// too wide, the longest cells get narrower words, and are then wrapped.
+func (t Table) Lines() (lines []string) {
 	if len(t.Rows) == 0 {
 		return nil
 	}
@@ -31,18 +26,26 @@ func (t Table) lines(shorter func(Cell) string) (lines []string) {
 			widths[i] = max(narrow, widths[i]+room)
 		}
 	}
-	shrink(widths, widthsOf(grid, shorter))
 	shrink(widths, slices.Repeat([]int{min(widths[0], words.Width/len(widths)-gap)}, len(widths)))
 	spacing := gap + min(gap, spare(widths)/len(widths))
 	for _, row := range grid {
 		var cells [][]string
 		for i, cell := range row {
-			cells = append(cells, fitted(widths[i], cell.Text, cell.narrowed(), shorter(cell)))
+			cells = append(cells, fitted(widths[i], cell.Text, cell.narrowed()))
 		}
 		lines = append(lines, sideBySide(cells, widths, spacing)...)
 	}
-	if t.Footer != "" {
-		lines = append(lines, words.Hanging("  ", t.Footer, words.Width)...)
+	if len(t.Also) > 1 {
+		lines = append(lines, "")
+	}
+	return append(lines, Labelled("also", t.Also...)...)
+}
+
+// Labelled returns some paragraphs for a terminal, with a label before the first.
+func Labelled(label string, paragraphs ...string) (lines []string) {
+	for _, text := range paragraphs {
+		lines = append(lines, words.Hanging(fmt.Sprintf("  %-6s  ", words.VisibleLine(label)), text, words.Width)...)
+		label = strings.Repeat(" ", widthOf(label))
 	}
 	return lines
 }
@@ -138,7 +141,7 @@ func (t Table) Markdown(escape func(string) string) string {
 	for _, name := range t.Head {
 		head = append(head, escape(name))
 	}
-	text := escape(t.Caption()) + "\n\n" + markdown.Header(head...)
+	text := escape(strings.TrimSpace(strings.Join(t.Faults, " ")+" "+t.Caption)) + "\n\n" + markdown.Header(head...)
 	for _, row := range t.Rows {
 		cells := []any{escape(row.Name)}
 		if row.Heading {
@@ -149,8 +152,11 @@ func (t Table) Markdown(escape func(string) string) string {
 		}
 		text += markdown.Row(cells...)
 	}
-	if t.Footer != "" {
-		text += "\n" + escape(t.Footer) + "\n"
+	if len(t.Also) > 0 {
+		text += "\n"
+	}
+	for _, sentence := range t.Also {
+		text += "- " + escape(sentence) + "\n"
 	}
 	return text
 }

@@ -32,12 +32,11 @@ func OverSeeds(tables []*account.Table) (over Table) {
 	if len(tables) == 0 {
 		return over
 	}
-	over.Captions = []string{captionOverSeeds(tables)}
-	over.Footer = footerOverSeeds(tables)
+	over.Caption = captionOverSeeds(tables)
 	over.Head = headOverSeeds(tables)
 	samples := map[account.Row][][]Cell{}
 	for _, t := range tables {
-		for _, row := range Of(run.Run{}, t).Rows {
+		for _, row := range Of(run.Run{}, t, nil, 0).Rows {
 			if samples[row.key] == nil {
 				samples[row.key] = make([][]Cell, len(over.Head))
 				over.Rows = append(over.Rows, row)
@@ -94,23 +93,9 @@ func captionOverSeeds(tables []*account.Table) string {
 		strings.Join(words.SortedNames(kinds), ", "))
 }
 
-// footerOverSeeds describes the worst of the subscribers' lists, or returns "" if none was flawed.
-func footerOverSeeds(tables []*account.Table) string {
-	var cells []Cell
-	for _, t := range tables {
-		if t.Subscribers != nil {
-			cells = append(cells, listsCell(*t.Subscribers, account.Column{}))
-		}
-	}
-	if len(cells) == 0 {
-		return ""
-	}
-	return "Subscribers' lists, at worst: " + slices.MaxFunc(cells, compareCells).Text + "."
-}
-
 // placeOf orders rows. A heading has no use, and precedes the writes of its path.
 func placeOf(key account.Row) int {
-	if key == requestsKey {
+	if key == account.RequestsRow {
 		return math.MinInt
 	}
 	if key.Use == "" {
@@ -153,7 +138,7 @@ func worstByColumn(t *account.Table, row Row, head []string) []Cell {
 func medianAndWorst(cells []Cell, row Row) Cell {
 	switch {
 	case len(cells) > 0:
-	case row.key.Use == "", row.key == requestsKey:
+	case row.key.Use == "", row.key == account.RequestsRow:
 		return Cell{}
 	default:
 		return plain(unknown, "no calls")

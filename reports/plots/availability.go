@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"muster/model/words"
 )
 
 // Second counts the outcomes of the operations invoked in one second.
@@ -23,8 +21,6 @@ type Available struct {
 	Kind    string
 	Seconds []Second
 	Outages []Outage
-	// NeverRecovered is set if the last outage never ended.
-	NeverRecovered bool
 }
 
 // longRun is the length from which a second is narrower than a pixel. Pictures then omit what could not be seen.
@@ -95,14 +91,14 @@ func Availability(t Timeline, kinds []Available) Picture {
 		}
 		if len(outages) > 0 {
 			p.add(spans{boxes: outages, hue: outage})
-			p.legend = append(p.legend, entry{describe(kind.Outages, kind.NeverRecovered), outage, block})
+			p.legend = append(p.legend, entry{"none succeeded", outage, block})
 		}
 		panels = append(panels, p)
 	}
 	return render("availability", "Whether clients were served",
 		"The share of the operations invoked in each "+period+" that succeeded, failed or had an unknown outcome; "+
-			"grey means that nobody called. The bar on top marks the periods in which none succeeded at any node. "+
-			"These are the calls that the table counts.",
+			"grey means that nobody called. The bar on top marks the periods in which none succeeded at any node that "+
+			"was tried. muster's test calls are included.",
 		newFaultLabels(t), panels...)
 }
 
@@ -119,20 +115,4 @@ func idleSpans(sums []Second, width, end time.Duration) (idle []span) {
 		from = s.At + width
 	}
 	return idle
-}
-
-func describe(outages []Outage, neverRecovered bool) string {
-	if neverRecovered {
-		return "unavailable, never recovered"
-	}
-	var total, longest time.Duration
-	for _, o := range outages {
-		total += o.Until - o.From
-		longest = max(longest, o.Until-o.From)
-	}
-	if len(outages) == 1 {
-		return "unavailable for " + words.Tenths(total)
-	}
-	return fmt.Sprintf("unavailable %d times, %s in total, longest %s",
-		len(outages), words.Tenths(total), words.Tenths(longest))
 }

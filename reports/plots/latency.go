@@ -73,7 +73,7 @@ func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 		for _, look := range outcomes {
 			if points := byOutcome[look.outcome]; len(points) > 0 {
 				p.add(&dots{points: points, hue: look.hue, mark: look.mark})
-				p.legend = append(p.legend, entry{fmt.Sprintf("%d %s", len(points), look.label), look.hue, look.mark})
+				p.legend = append(p.legend, entry{look.label, look.hue, look.mark})
 			}
 		}
 		panels = append(panels, p)

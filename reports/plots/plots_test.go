@@ -167,7 +167,7 @@ func TestOnlyCoveredPointsAreLeftOut(t *testing.T) {
 	many := Latency(minute, []string{"reads"}, operations(30*thinFrom))
 	require.Regexp(t, `\d+ of 30000 points overlap others and are left out`, string(many.SVG))
 	require.Less(t, len(many.SVG), 1_500_000)
-	require.Equal(t, []string{"reads: 30000 ok", "reads: 30000 fail", "reads: 30000 unknown"}, many.Series)
+	require.Equal(t, []string{"reads: ok", "reads: fail", "reads: unknown"}, many.Series)
 }
 
 func TestTicksAreRound(t *testing.T) {

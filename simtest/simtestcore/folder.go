@@ -12,8 +12,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/consistency"
-	"muster/checker/signature"
-	"muster/checker/story"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -38,7 +36,7 @@ func (r Result) WriteFolder(folder run.Folder, test, replay string) error {
 	err = errors.Join(err, os.MkdirAll(folder.Path(run.LogsFolder), 0o777),
 		folder.WriteFile(run.HistoryFile, records.Bytes()), folder.WriteFile(run.FullTraceFile, r.Trace),
 		folder.WriteJSON(run.PlanFile, in.Plan), writeLines(folder, run.ClocksFile, r.Clocks), r.writeLogs(folder),
-		checker.WriteStory(folder, storyOf(in, verdicts), verdicts), checker.WriteFigures(folder, checker.Measure(in)))
+		checker.WriteVerdicts(folder, verdicts), checker.WriteFigures(folder, checker.Measure(in)))
 	if len(r.Delays) > 0 {
 		err = errors.Join(err, writeLines(folder, run.DelaysFile, r.Delays))
 	}
@@ -81,18 +79,6 @@ func (r Result) verdictsByProperty() (verdicts []verdict.Verdict) {
 		}
 	}
 	return verdicts
-}
-
-// storyOf returns the story of an execution. The reason of a failure without evidence stands in for that.
-func storyOf(in checker.Input, verdicts []verdict.Verdict) []story.Sentence {
-	verdicts = slices.Clone(verdicts)
-	for i, v := range verdicts {
-		if !v.AsExpected() && (v.Outcome != verdict.Violated || len(v.Evidence) == 0) {
-			at, _ := signature.FirstEvidence(in.Run, v)
-			verdicts[i].Outcome, verdicts[i].Evidence = verdict.Violated, []verdict.Evidence{{T: at, Text: v.Reason}}
-		}
-	}
-	return checker.Tell(in, verdicts)
 }
 
 func (r Result) writeLogs(folder run.Folder) (err error) {

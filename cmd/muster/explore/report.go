@@ -1,16 +1,13 @@
 package explore
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -41,8 +38,6 @@ type report struct {
 	// due is when the next line of progress is shown, and runs and reached are what the last one counted.
 	due           time.Time
 	runs, reached int
-	// lines counts what Stdout and Stderr have received.
-	lines *atomic.Int64
 	// saved are the failures so far.
 	saved []savedFailure
 	// violated holds the properties that those runs violate.
@@ -58,9 +53,6 @@ type savedFailure struct {
 	details, title, bugs, note string
 }
 
-// maxLines limits the output of a search that ends with one failure within ten minutes.
-const maxLines = 25
-
 // Without a terminal, progress takes two lines in the first ten minutes.
 const (
 	firstProgress         = 30 * time.Second
@@ -68,26 +60,10 @@ const (
 	terminalProgressEvery = 2 * time.Second
 )
 
-// lineCounter counts the lines that are written to a destination.
-type lineCounter struct {
-	to    io.Writer
-	lines *atomic.Int64
-}
-
-func (c lineCounter) Write(text []byte) (int, error) {
-	c.lines.Add(int64(bytes.Count(text, []byte("\n"))))
-	return c.to.Write(text)
-}
-
-// Unwrap lets package terminal find the destination.
-func (c lineCounter) Unwrap() io.Writer { return c.to }
-
 // newReport returns the report of a search that begins now, after the runs of p.
 func newReport(s Search, on *open.System, folder string, p explore.Progress) *report {
-	lines := new(atomic.Int64)
-	s.Stdout, s.Stderr = lineCounter{s.Stdout, lines}, lineCounter{s.Stderr, lines}
 	r := &report{
-		Search: s, on: on, folder: folder, began: time.Now(), status: terminal.NewStatus(s.Stderr), lines: lines,
+		Search: s, on: on, folder: folder, began: time.Now(), status: terminal.NewStatus(s.Stderr),
 		runs: p.Runs, reached: len(p.Reached), violated: map[verdict.Property]bool{},
 	}
 	r.progressIn(firstProgress)
@@ -143,7 +119,7 @@ func (r *report) saveFindings(ctx context.Context, p explore.Progress) error {
 		if err := r.save(ctx, finding, folder); err != nil {
 			return fmt.Errorf("%s: %w", folder, err)
 		}
-		if len(r.saved) < r.StopAfter { // the story comes at the end, which may be hours away
+		if len(r.saved) < r.StopAfter { // its screen comes at the end, which may be hours away
 			fmt.Fprintf(r.Stderr, "run %d failed, and is saved in %s\n", finding.Run, folder)
 		}
 	}
@@ -199,11 +175,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 func (r *report) showFailures() {
 	for _, failure := range r.saved {
 		fmt.Fprint(r.Stdout, "\n", failure.details)
-		room := math.MaxInt
-		if len(r.saved) == 1 && !r.Verbose {
-			room = maxLines - int(r.lines.Load())
-		}
-		fmt.Fprint(r.Stdout, failure.ScreenWithin(room, failure.title, failure.bugs, failure.note))
+		fmt.Fprint(r.Stdout, failure.Screen(failure.title, failure.bugs, failure.note))
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 	"muster/reports/terminal"
 )
 
-func TestTenMinutesAndAFailureFitOneScreen(t *testing.T) {
+func TestTenMinutesOfProgressTakeTwoLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
 		s := Search{Stdout: &out, Stderr: &out}
@@ -53,7 +53,6 @@ func TestTenMinutesAndAFailureFitOneScreen(t *testing.T) {
 		r.saved = []savedFailure{{Result: found, note: "It passes elsewhere."}}
 		r.conclude(p, "a run failed")
 		r.showFailures()
-		require.LessOrEqual(t, strings.Count(out.String(), "\n"), maxLines, out.String())
 		require.Equal(t, 2, strings.Count(out.String(), "new per run"))
 		require.Contains(t, out.String(), "a 1, b 1, c 1; known failures that matched nothing: fixed")
 		require.Regexp(t, `(?s)  wrong  .*  stuck  .*  late  .*It passes elsewhere.*  next  `, out.String())

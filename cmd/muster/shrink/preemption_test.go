@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"bytes"
+	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
@@ -62,7 +63,8 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []run.Kind{run.KindDelay}, small[0].Plan.Kinds())
 	require.LessOrEqual(t, len(small[0].Plan), 2)
-	story, _, err := checker.ReadStory(s.Out)
+	figures, err := checker.ReadFigures(s.Out)
 	require.NoError(t, err)
-	require.Regexp(t, "n1: a goroutine was delayed .* before `RWMutex.Lock\\(\\)` at defects.go:[0-9]+", story)
+	require.Regexp(t, "n1: a goroutine was delayed .* before `RWMutex.Lock\\(\\)` at defects.go:[0-9]+",
+		fmt.Sprint(figures.Paths.Faults, figures.Paths.OtherFaults))
 }

@@ -36,7 +36,7 @@ type Batch struct {
 	// IsOpenEnded is set for a run that lasts until the user ends it, in a folder that no other command would choose.
 	// It gets no estimate, and other commands do not wait for it.
 	IsOpenEnded bool
-	// Verbose also prints each verdict with its counts, and the stories of failed runs.
+	// Verbose also prints each verdict with its counts, and the figures that objectives can limit.
 	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
 	Stdout, Stderr io.Writer

@@ -141,3 +141,27 @@ func TestAFollowerIsKnownByItsBelief(t *testing.T) {
 		lanes[0].Stretches[1])
 	require.Len(t, lanes[1].Stretches, 1, "a node that considers itself leader is not a follower")
 }
+
+func TestALeadersBarEndsWhenAnotherWinsAHigherTerm(t *testing.T) {
+	leads := func(second time.Duration, node string, term float64) run.NodeEvent {
+		attributes := map[string]any{"state": "leader", "term": term}
+		return run.NodeEvent{T: second * time.Second, Machine: node, Name: run.EventRaftState, Attributes: attributes}
+	}
+	for term, until := range map[float64]time.Duration{2: time.Minute, 3: 20 * time.Second} {
+		s := &shownRun{events: []run.NodeEvent{leads(1, "n1", 2), leads(20, "n2", term)}}
+		s.timeline.Lasted = time.Minute
+		require.Contains(t, s.lane("n1", []string{"n1", "n2"}).Stretches,
+			plots.Stretch{From: time.Second, Until: until, State: plots.Leader, Text: "term 2"})
+	}
+}
+
+func TestTheTableOfEventsReachesTheEnd(t *testing.T) {
+	var events []shownEvent
+	for i := range time.Duration(5 * eventsShown) {
+		events = append(events, shownEvent{T: i, Name: "distro.sync"})
+	}
+	shown := thinned(append(events, shownEvent{T: time.Hour, Name: "raft.state"}))
+	require.Len(t, shown, eventsShown)
+	require.Equal(t, []time.Duration{5*eventsShown - 1, time.Hour},
+		[]time.Duration{shown[eventsShown-2].T, shown[eventsShown-1].T})
+}

@@ -1,4 +1,4 @@
-package claim
+package story
 
 import (
 	"cmp"
@@ -9,28 +9,24 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/model/run"
 	"muster/model/words"
 )
 
-// Fault states one step of a plan: "n1 was cut off from the other nodes from 15.0 s to 36.0 s."
-type Fault struct {
-	Run  *run.Run
-	Step run.Injection
-	// Booted is set if other sentences describe when the step's machines came back.
-	Booted bool
-}
+// This file has the sentences about the steps of a plan.
 
-func (c Fault) String() string {
-	r, s := *c.Run, c.Step
+// describeStep describes one step: "n1 was cut off from the other nodes from 15.0 s to 36.0 s." isBooted is set if
+// another sentence says when its machines came back.
+func describeStep(r run.Run, s run.Injection, isBooted bool) string {
 	if s.Refuted {
 		const text = "The commands to %s ran at %s, but the fault did not take effect."
 		return fmt.Sprintf(text, s.Text, words.Tenths(s.At))
 	}
 	when := "at " + words.Tenths(s.At)
 	switch phrased := s.Kind.Fault().Passive != "" && s.Kind.NeedsBoot() && !s.Kind.Observed(); {
-	case phrased && (c.Booted || !s.HadEffect):
+	case phrased && (isBooted || !s.HadEffect):
 	case phrased && s.Until > s.At:
 		when += " and stayed down until " + words.Tenths(s.Until)
 	case phrased && s.Until == 0:
@@ -103,31 +99,27 @@ func beginsWithVerb(s run.Injection) bool {
 	return s.Kind.Fault().Past != "" && strings.HasPrefix(s.Text, verb+" ")
 }
 
-// Reboot states a fault that took machines down, and the step that booted the same machines: "n1 was killed at 15.0 s
-// and was restarted with another address at 20.0 s."
-type Reboot struct {
-	Run        *run.Run
-	Step, Boot run.Injection
+// describeReboot describes a fault that took machines down, and the step that booted them: "n1 was killed at 15.0 s and
+// was restarted with another address at 20.0 s." fits is false if the two steps need more than one sentence.
+func describeReboot(r run.Run, s, boot run.Injection) (text string, fits bool) {
+	text, isPhrased := inPassive(r, s)
+	haveEffect := s.HadEffect && boot.HadEffect
+	haveSameTargets := slices.Equal(words.SortedNames(s.Machines), words.SortedNames(boot.Machines))
+	_, number := targetsOf(r, s)
+	text = fmt.Sprintf("%s at %s and %s restarted%s at %s.",
+		text, words.Tenths(s.At), words.Were(number), afterTargets(boot), words.Tenths(boot.At))
+	return text, isPhrased && haveEffect && haveSameTargets && beginsWithVerb(boot)
 }
 
-// Fits reports whether the two steps fit into one sentence.
-func (c Reboot) Fits() bool {
-	_, phrased := inPassive(*c.Run, c.Step)
-	return phrased && c.Step.HadEffect && c.Boot.HadEffect && beginsWithVerb(c.Boot) &&
-		slices.Equal(words.SortedNames(c.Step.Machines), words.SortedNames(c.Boot.Machines))
+// withLeader returns the sentence about a fault on the leader, and says in its subject that the target led.
+func withLeader(f account.Fault) string {
+	before, after, isNamed := strings.Cut(f.Sentence, f.Machines[0]+" ")
+	isInSubject := before == "" || f.Kind.Family() == run.ClockFamily
+	if isNamed && isInSubject {
+		return before + f.Machines[0] + ", the leader, " + after
+	}
+	return f.Sentence
 }
-
-func (c Reboot) String() string {
-	text, _ := inPassive(*c.Run, c.Step)
-	_, number := targetsOf(*c.Run, c.Step)
-	return fmt.Sprintf("%s at %s and %s restarted%s at %s.",
-		text, words.Tenths(c.Step.At), words.Were(number), afterTargets(c.Boot), words.Tenths(c.Boot.At))
-}
-
-// Losses states what a crash did to files.
-type Losses struct{ Step run.Injection }
-
-func (c Losses) String() string { return words.Capitalized(c.Step.Losses) + "." }
 
 // inPassive puts a fault's targets before the passive phrase of its kind. ok is false if either is empty.
 func inPassive(r run.Run, s run.Injection) (text string, ok bool) {

@@ -76,7 +76,7 @@ func readShownRun(ctx context.Context, folder run.Folder) (*shownRun, error) {
 	return s, s.complete()
 }
 
-// complete adds what the checkers do not read to a story with its plan, history, events and delays.
+// complete adds what the checkers do not read to a run with its plan, history, events and delays.
 func (s *shownRun) complete() (err error) {
 	if s.clocks, err = s.Folder.ReadClocks(); err != nil {
 		return fmt.Errorf("reading a run's clocks: %w", err)

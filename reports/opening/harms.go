@@ -1,0 +1,193 @@
+package opening
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/checker/account"
+	"muster/checker/verdict"
+	"muster/model/run"
+	"muster/model/words"
+)
+
+// This file words the harms of a run.
+
+// also describes the harms that the table lacks, up to a number. A last sentence counts the others, and gives the longest
+// of each kind that no sentence has.
+func also(a *account.Account, maximum int) (sentences []string) {
+	all := slices.DeleteFunc(slices.Clone(cmp.Or(a, &account.Account{}).Harms), func(h account.Harm) bool {
+		return h.InTable
+	})
+	if len(all) <= maximum+1 { // counting one would be no shorter
+		maximum = len(all)
+	}
+	for _, h := range all[:maximum] {
+		sentences = append(sentences, Harm(h))
+	}
+	if len(all) == maximum {
+		return sentences
+	}
+	var longest []account.Harm
+	for _, h := range all[maximum:] {
+		if at := slices.IndexFunc(longest, h.IsLike); at < 0 {
+			longest = append(longest, h)
+		} else if h.Length > longest[at].Length {
+			longest[at] = h
+		}
+	}
+	var kinds []string
+	previous := ""
+	for _, h := range longest {
+		isAsLong := func(shown account.Harm) bool { return shown.IsLike(h) && shown.Length >= h.Length }
+		if !slices.ContainsFunc(all[:maximum], isAsLong) {
+			kinds = append(kinds, withoutSubject(KindOf(h), previous)+" for "+Length(h.Length))
+			previous = KindOf(h)
+		}
+	}
+	last := fmt.Sprintf("The report has %d lesser harms", len(all)-maximum)
+	if len(kinds) > 0 {
+		last += ": " + strings.Join(kinds, ", ")
+	}
+	return append(sentences, last+".")
+}
+
+// withoutSubject returns only the last word of a kind's name, if the previous name has the same other words.
+func withoutSubject(name, previous string) string {
+	last := strings.LastIndex(name, " ") + 1
+	if strings.HasPrefix(previous, name[:last]) {
+		return name[last:]
+	}
+	return name
+}
+
+// WorstOverSeeds describes the worst harm of each kind in some runs, unless the table of its run has it. seeds names the runs.
+func WorstOverSeeds(seeds []string, accounts []*account.Account) (sentences []string) {
+	type ofSeed struct {
+		account.Harm
+		seed string
+	}
+	var all []ofSeed
+	for i, a := range accounts {
+		for _, h := range cmp.Or(a, &account.Account{}).Harms {
+			at := slices.IndexFunc(all, func(other ofSeed) bool { return other.IsLike(h) })
+			if at < 0 {
+				all = append(all, ofSeed{h, seeds[i]})
+			} else if account.WorstFirst(h, all[at].Harm) < 0 {
+				all[at] = ofSeed{h, seeds[i]}
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b ofSeed) int { return account.WorstFirst(a.Harm, b.Harm) })
+	for _, h := range all {
+		if !h.InTable {
+			sentences = append(sentences, fmt.Sprintf("Worst in seed %s. %s", h.seed, Harm(h.Harm)))
+		}
+	}
+	return sentences
+}
+
+// Harm describes a harm: "Distro at n3: 1 live instance was missing for up to 19 s, from 63.0 s to 81.7 s (allowed)."
+func Harm(h account.Harm) string {
+	until := words.Tenths(h.To)
+	if h.ToTheEnd {
+		until = "the end"
+	}
+	where := words.Capitalized(strings.TrimSpace(h.Path.Name() + " at " + PlaceOf(h)))
+	return fmt.Sprintf("%s: %s, from %s to %s (%s).", where, WhatOf(h), words.Tenths(h.From), until, allowance(h))
+}
+
+// PlaceOf says where a harm was seen: "n1, n2", "all nodes", "subscriber s1".
+func PlaceOf(h account.Harm) string {
+	switch {
+	case h.AtAllNodes:
+		return string(account.AllNodes)
+	case !h.AtSubscribers:
+		return namesOf(h.Place)
+	case len(h.Place) > maxNames || h.Count == 0: // a witness has no name that users know
+		return words.Counted(len(h.Place), "subscriber")
+	case len(h.Place) > 1:
+		return "subscribers " + namesOf(h.Place)
+	}
+	return "subscriber " + namesOf(h.Place)
+}
+
+// flawWords holds the instances that have each of account.Flaws, and what they were.
+var flawWords = map[string]struct{ noun, state string }{
+	"missing":    {"live instance", "missing"},
+	"stale":      {"instance", "stale"},
+	"unhealthy":  {"live instance", "marked unhealthy"},
+	"duplicated": {"instance", "listed twice"},
+	"dead":       {"dead instance", "still listed"},
+}
+
+// WhatOf says what clients suffered in a harm, and for how long.
+func WhatOf(h account.Harm) string {
+	length := Length(h.Length)
+	var calls []string
+	for _, c := range h.Calls {
+		if c.Count > 0 {
+			calls = append(calls, words.Counted(c.Count, callNoun(c.Use)))
+		}
+	}
+	counted := cmp.Or(words.ListOf(calls), "test calls")
+	switch h.Kind {
+	case account.Stopped:
+		if h.Count == 0 {
+			return fmt.Sprintf("no test %s succeeded for %s", stoppedNoun(h), length)
+		}
+		return fmt.Sprintf("no %s succeeded for %s, and %d failed", stoppedNoun(h), length, h.Count)
+	case account.Failed:
+		return fmt.Sprintf("%s failed over %s", counted, length)
+	case account.Slow:
+		return fmt.Sprintf("%s succeeded, but took up to %s", counted, length)
+	}
+	w := flawWords[h.Kind]
+	subject := words.Counted(h.Count, w.noun) + " " + words.Were(h.Count)
+	if h.Count == 0 {
+		subject = "test instances were"
+	}
+	return fmt.Sprintf("%s %s for up to %s", subject, w.state, length)
+}
+
+// KindOf names the kind of a harm with its path: "Raft writes stopped", "Distro instances missing".
+func KindOf(h account.Harm) string {
+	name := "instances " + h.Kind
+	switch h.Kind {
+	case account.Stopped:
+		name = stoppedNoun(h) + "s stopped"
+	case account.Failed, account.Slow:
+		name = "calls " + h.Kind
+	}
+	return strings.TrimSpace(h.Path.Name() + " " + name)
+}
+
+func stoppedNoun(h account.Harm) string {
+	if len(h.Calls) == 0 { // figures.json may be damaged
+		return "call"
+	}
+	return callNoun(h.Calls[0].Use)
+}
+
+func callNoun(use account.Use) string {
+	if use == account.Lists {
+		return "look-up"
+	}
+	return strings.TrimSuffix(string(use), "s")
+}
+
+// allowance says whether a harm was allowed, and why.
+func allowance(h account.Harm) string {
+	switch {
+	case h.Standing == account.Violated:
+		return "not " + verdict.Allowed
+	case h.Standing == account.NotJudged:
+		return string(run.NotChecked)
+	case h.Reason == "":
+		return verdict.Allowed
+	case h.Standing == account.Excused:
+		return verdict.Allowed + " as " + h.Reason
+	}
+	return verdict.Allowed + ": " + h.Reason
+}
