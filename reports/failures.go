@@ -104,7 +104,7 @@ func (f Failure) String() string {
 	if f.Incident == verdict.Late || f.Incident == verdict.Stuck {
 		says += " (" + string(f.Incident) + ")"
 	}
-	return string(f.Property) + " " + string(f.Outcome) + ": " + says
+	return f.Property.Described() + " " + string(f.Outcome) + ": " + says
 }
 
 // incident returns the incident of the shortest run to which the failure belongs.

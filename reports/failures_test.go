@@ -40,7 +40,8 @@ func TestFailuresAreMerged(t *testing.T) {
 
 	list := failures.List()
 	require.Len(t, list, 2)
-	require.Equal(t, "no-loss violated: n1 lists 10.0.0.1:80, 10.0.1.1:81 of public/orders, whose client lives",
+	require.Equal(t, verdict.NoLoss.Described()+
+		" violated: n1 lists 10.0.0.1:80, 10.0.1.1:81 of public/orders, whose client lives",
 		list[0].String())
 	require.Equal(t, 5, list[0].Runs)
 	var seeds []uint64

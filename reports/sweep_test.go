@@ -58,7 +58,8 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		{whole["junit.xml"], `name="failover_ms.p99" value="990"`},
 		{whole["junit.xml"], `tests="2" failures="1" errors="0" skipped="0"`},
 		{whole["junit.xml"], "10 of 1000 runs: expected holds; holds in 990, violated in 10, undecided in 0"},
-		{whole["summary.md"], "| 10 | durable violated: lost &lt;write> 907 | `again 907` |"},
+		{whole["summary.md"], "| 10 | " + verdict.Durable.Described() + " violated: lost &lt;write> 907 | " +
+			"`again 907` |"},
 		{whole["index.html"], "900\u00a0ms</td><td class=\"number\">990\u00a0ms"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},
 		{part["junit.xml"], `name="failover_ms.p50" value="2"`},

@@ -11,10 +11,24 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model/words"
+	"muster/reports/opening"
 )
 
-// missingHeading names the figure of Result.missing.
-const missingHeading = "live instances missing"
+// missing describes the worst harm in which live instances were missing: "3 at n1 for 12 s".
+func (r Result) missing() string {
+	switch {
+	case r.Run.Interrupted != "":
+		return "interrupted"
+	case r.Figures.Account == nil || r.Figures.Living == 0:
+		return "–"
+	}
+	for _, h := range r.Figures.Account.Harms {
+		if h.Kind == "missing" && h.Count > 0 {
+			return fmt.Sprintf("%d at %s for %s", h.Count, opening.PlaceOf(h), opening.Length(h.Length))
+		}
+	}
+	return "none"
+}
 
 // againstLimit returns the figure of an objective with its limit: "1.5 s (limit 3.0 s)".
 func againstLimit(v verdict.Verdict) string {
@@ -70,11 +84,12 @@ func tabulateVerdicts(all []group, results []Result, colour bool) string {
 	writer := plainTable()
 	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
 	writer.SuppressTrailingSpaces()
-	writer.AppendHeader(table.Row{"scenario", "seed", "lasted", "verdicts", missingHeading})
+	writer.AppendHeader(table.Row{"scenario", "seed", "lasted", "verdicts", "live instances missing"})
 	writer.SetColumnConfigs([]table.ColumnConfig{
 		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapCell},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
 		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
+		{Number: 5, WidthMax: 29, WidthMaxEnforcer: wrapCell},
 		{Number: 5, WidthMax: 26, WidthMaxEnforcer: wrapCell},
 	})
 	for _, g := range all {
@@ -140,10 +155,6 @@ func legendOf(results []Result) (legend string) {
 		if named && property.Phrase() != "" {
 			legend += property.Described() + "\n"
 		}
-	}
-	if slices.ContainsFunc(results, func(r Result) bool { return len(r.Figures.Missing) > 0 }) {
-		legend += missingHeading +
-			": at the node or subscriber that omitted them for longest, even if that was allowed\n"
 	}
 	return legend
 }

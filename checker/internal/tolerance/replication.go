@@ -45,7 +45,7 @@ func addUnreplicated(c *allowed.Check, s *allowed.States, observed []*facts.View
 	if c.Sign == nil {
 		return
 	}
-	safe := reach.LongAgo // a single sign that had time to spread keeps the instance alive
+	safe := reach.LongAgo // a single sign that had time to reach them keeps the instance alive
 	for _, a := range c.Instance.Actions[:facts.Sent(c.Instance.Actions, min(c.Sign.Invoked, c.List.Asked))] {
 		if facts.SignOfLife(a) && a.Acknowledged() && c.Groups.Due(a) <= c.List.Asked && !lost(a) {
 			safe = a.Invoked
@@ -107,7 +107,7 @@ func diedBeforeSpread(t *reach.Times, write facts.Action) (at time.Duration, die
 //	n1, n2, n3 die         x x x
 //	the instance               may be missing
 func memoryOnly(history.Input) []Widening {
-	when := "all nodes have died since the last sign of life that had time to spread"
+	when := "all nodes have died since the last sign of life that had time to reach them"
 	return []Widening{{when, func(c *allowed.Check, s *allowed.States) {
 		if c.Sign == nil {
 			return
