@@ -54,7 +54,13 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 		c.Outcome = regression.NoWorse
 	}
 	c.Pair.addTable("What was changed:", base.inputs(), changed.inputs())
-	c.Pair.addTable("Verdicts:", base.outcomes(), changed.outcomes())
+	was, is := base.outcomes(), changed.outcomes()
+	c.Pair.addTable("Verdicts:", was, is)
+	for _, v := range changed.Verdicts {
+		if name := v.Property.Described(); v.Outcome == verdict.Violated && was[name] == is[name] {
+			c.Notes = append(c.Notes, fmt.Sprintf("In both runs, %s is %s.", name, is[name]))
+		}
+	}
 	c.Pair.addTable("What clients saw:", base.worstHarms(), changed.worstHarms())
 	return nil
 }

@@ -95,6 +95,6 @@ func TestAPairSaysHowToGetMessages(t *testing.T) {
 
 func TestAPairReportsASharedViolationOnce(t *testing.T) {
 	text := pairThatSent(t, nil, nil)
-	require.Contains(t, text, "In both runs, converged is violated")
-	require.Equal(t, 1, strings.Count(text, "converged is violated"))
+	require.Contains(t, text, "In both runs, converged “connected nodes come to agree” is violated")
+	require.Equal(t, 1, strings.Count(text, "n3 lists 8 of 10"))
 }
