@@ -35,7 +35,8 @@
 //	the key that sets its limit                  checker/measure/objectives.go
 //	the figures in the table of a run            checker/measure/table.go
 //	a new row in that table                      the steps at Rows in checker/account/design.go
-//	the story, and the advice when undecided     checker/story/story.go, checker/story/advice.go
+//	the harms of a run                           checker/measure/harms.go
+//	the advice when undecided                    checker/story/advice.go
 //
 // The package must not import the simulator, the node or scenarios.
 package checker

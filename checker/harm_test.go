@@ -156,3 +156,16 @@ func TestWhatClientsSuffered(t *testing.T) {
 		require.Zero(t, kind.Unavailable.Total, kind.Kind)
 	}
 }
+
+func TestACellHidesNoOtherTimeOfItsFlaw(t *testing.T) {
+	a := instance(1, "1")
+	s := ephemeralSketch(100).registers("e1", a, 1, 1.1).observes("n1", 2, 10, a).observes("n1", 10, 30).
+		observes("n1", 30, 50, a).observes("n1", 50, 60).observes("n1", 60, 100, a)
+	require.Regexp(t, `(?s)1 missing instance for up to 20 s\n.*missing for up to 10 s, from 50.0 s to 60.0 s`, tableOf(s))
+}
+
+func TestFailuresThatNothingPromisesAreCounted(t *testing.T) {
+	s := oneLinkCut(persistentSketch()).leadsTerm("n1", 0.5, 2).failsWrites("n2", 50, 60).acceptsWrites("n2", 60, 61)
+	require.Equal(t, "Raft at n2: 20 writes failed over 9.6 s, from 50.0 s to 59.6 s (not checked).",
+		harmsOf(s, Available))
+}

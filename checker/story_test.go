@@ -54,10 +54,10 @@ func TestAStepThatOnlyEndsFaultsHasNoSentence(t *testing.T) {
 }
 
 func TestRepeatedFaultsShareASentenceIfThereAreMany(t *testing.T) {
-	s := persistentSketch().fault(run.KindKill, 90, 0).on("n3")
+	s := persistentSketch().fault(run.KindPause, 80, 90)
 	for from := 2.0; from < 80; from += 4 {
 		s.fault(run.KindPause, from, from+1)
 	}
-	require.Equal(t, "n1 was paused from 2.0 s to 3.0 s. That kind of fault came 19 more times, last at 78.0 s. "+
-		"n3 was killed at 90.0 s and stayed down.", faultsOf(s.input()))
+	require.Equal(t, "n1 was paused from 2.0 s to 3.0 s. The same happened 19 more times, last at 78.0 s. "+
+		"n1 was paused from 80.0 s to 90.0 s.", faultsOf(s.input()))
 }

@@ -50,12 +50,13 @@ func (r Result) brief() brief.Brief {
 // title names the run: "calm [registry: etcd@3.6.16] seed 1".
 func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
 
-// lastRows returns the path of the report, and the next command if anything went wrong.
+// lastRows returns the path of the report, and the next command if the run has failed.
 func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	if r.Folder != "" {
 		rows = append(rows, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
 	}
-	if len(b.Items) > 0 {
+	// Repeating an undecided run does not decide it.
+	if slices.ContainsFunc(b.Items, brief.Item.Fails) || r.cutShort() {
 		rows = append(rows, brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)})
 	}
 	return rows

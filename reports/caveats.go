@@ -103,7 +103,6 @@ func excuses(results []Result) string {
 	type use struct {
 		runs, cases int
 		longest     time.Duration
-		properties  []string
 	}
 	uses := map[verdict.Tolerance]use{}
 	for _, r := range results {
@@ -112,7 +111,6 @@ func excuses(results []Result) string {
 			for _, e := range v.Excused {
 				u := uses[e.Tolerance]
 				u.longest = max(u.longest, e.Length)
-				u.properties = append(u.properties, v.Property.Described())
 				uses[e.Tolerance] = u
 				cases[e.Tolerance] = max(cases[e.Tolerance], e.Count) // several properties may see one case
 			}
@@ -127,14 +125,12 @@ func excuses(results []Result) string {
 	var texts []string
 	for _, name := range facts.SortedKeys(uses, cmp.Compare[verdict.Tolerance]) {
 		u := uses[name]
-		details := words.Counted(u.cases, "case")
+		details := words.Counted(u.cases, "case") // the harms of a single run have the times
 		if len(results) > 1 {
 			details = words.Counted(u.runs, "run")
-		} else if results[0].failed() { // the same lists may violate another property
-			details += " of " + words.ListOf(u.properties)
-		}
-		if u.longest > 0 && len(results) > 1 { // the harms of a single run have the times
-			details += ", up to " + opening.Length(u.longest)
+			if u.longest > 0 {
+				details += ", up to " + opening.Length(u.longest)
+			}
 		}
 		texts = append(texts, fmt.Sprintf("%s (%s)", name, details))
 	}

@@ -93,25 +93,24 @@ func sentences(texts ...string) string {
 // minLonger is how much longer a harm must last to be shown.
 const minLonger = time.Second
 
-// contrasted returns the kinds of harm whose worst case is longer on the changed build, or newly violates a guarantee.
+// contrasted returns the kinds of harm whose longest case is longer on the changed build, or that newly violate a guarantee.
 // The worst come first. The accounts may be nil.
 func contrasted(base, changed *account.Account) opening.Table {
 	t := opening.Table{Head: []string{"before", "after"}}
 	if base == nil || changed == nil {
 		return t
 	}
-	for i, is := range changed.Harms {
-		if slices.IndexFunc(changed.Harms, is.IsLike) < i || len(t.Rows) == maxContrasted {
-			continue
-		}
+	inBase := account.LongestOfEachKind(base.Harms)
+	for _, is := range account.LongestOfEachKind(changed.Harms) {
 		var was account.Harm
 		before := "none"
-		if at := slices.IndexFunc(base.Harms, is.IsLike); at >= 0 {
-			was = base.Harms[at]
+		if at := slices.IndexFunc(inBase, is.IsLike); at >= 0 {
+			was = inBase[at]
 			before = opening.WhatOf(was)
 		}
-		isNewViolation := is.Standing == account.Violated && was.Standing != account.Violated
-		if isNewViolation || is.Length >= was.Length+minLonger {
+		violates := func(h account.Harm) bool { return h.IsLike(is) && h.Standing == account.Violated }
+		isNewViolation := slices.ContainsFunc(changed.Harms, violates) && !slices.ContainsFunc(base.Harms, violates)
+		if isWorse := isNewViolation || is.Length >= was.Length+minLonger; isWorse && len(t.Rows) < maxContrasted {
 			cells := []opening.Cell{{Text: before}, {Text: opening.WhatOf(is)}}
 			t.Rows = append(t.Rows, opening.Row{Name: opening.KindOf(is), Cells: cells})
 		}

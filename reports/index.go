@@ -76,7 +76,7 @@ type indexScenario struct {
 	Runs                 []indexRun
 	Rows                 []indexRow
 	Table                opening.Table
-	// Worst describes the worst harm of all its runs. It is empty if they had none.
+	// Worst describes the worst harm of all its runs.
 	Worst string
 }
 
@@ -145,14 +145,18 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	return p, nil
 }
 
-// worstHarm describes the worst harm of the group's runs, or returns "".
-func (g group) worstHarm() (text string) {
-	var worst account.Harm
+// worstHarm describes the worst harm of the group's runs.
+func (g group) worstHarm() string {
+	text := "not measured"
+	var worst *account.Harm
 	for _, r := range g.results {
-		a := r.Figures.Account
-		if a != nil && len(a.Harms) > 0 && (text == "" || account.WorstFirst(a.Harms[0], worst) < 0) {
-			worst = a.Harms[0]
-			text = fmt.Sprintf("Seed %s. %s", r.Seed(), opening.Harm(worst))
+		switch a := r.withFigures().Figures.Account; {
+		case a == nil:
+		case len(a.Harms) > 0 && (worst == nil || account.WorstFirst(a.Harms[0], *worst) < 0):
+			worst = &a.Harms[0]
+			text = fmt.Sprintf("Seed %s. %s", r.Seed(), opening.Harm(*worst))
+		case worst == nil:
+			text = "none"
 		}
 	}
 	return text

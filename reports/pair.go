@@ -61,7 +61,7 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 			c.Notes = append(c.Notes, fmt.Sprintf("In both runs, %s is %s.", name, is[name]))
 		}
 	}
-	c.Pair.addTable("What clients saw:", base.worstHarms(), changed.worstHarms())
+	c.Pair.addTable("What clients saw:", base.longestHarms(), changed.longestHarms())
 	return nil
 }
 
@@ -124,10 +124,10 @@ func (s *shownRun) outcomes() map[string]string {
 	return all
 }
 
-// worstHarms describes the worst harm of each kind.
-func (s *shownRun) worstHarms() map[string]string {
+// longestHarms describes the longest harm of each kind.
+func (s *shownRun) longestHarms() map[string]string {
 	all := map[string]string{}
-	for _, h := range slices.Backward(cmp.Or(s.Figures.Account, &account.Account{}).Harms) {
+	for _, h := range account.LongestOfEachKind(cmp.Or(s.Figures.Account, &account.Account{}).Harms) {
 		all[opening.KindOf(h)] = opening.WhatOf(h)
 	}
 	return all

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker/account"
 	"muster/checker/verdict"
@@ -34,12 +35,15 @@ func (r Result) screenHarms() int {
 	if table == nil || a == nil || len(table.Faults)+len(table.OtherFaults) > 1 {
 		return maxHarms
 	}
+	var longestInTable time.Duration
+	for _, h := range a.Harms {
+		if h.InTable {
+			longestInTable = max(longestInTable, h.Length)
+		}
+	}
 	needsSentence := func(h account.Harm) bool {
 		isGrave := h.Standing == account.Violated || h.Kind == account.Stopped
-		isOutweighed := slices.ContainsFunc(a.Harms, func(shown account.Harm) bool {
-			return shown.InTable && shown.Length >= h.Length
-		})
-		return !h.InTable && (isGrave || !isOutweighed)
+		return !h.InTable && (isGrave || h.Length > longestInTable)
 	}
 	if slices.ContainsFunc(a.Harms, needsSentence) {
 		return maxHarms

@@ -481,5 +481,23 @@ func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
 	require.Equal(t, maxHarms, strings.Count(screen, "Distro at n1: 1 live instance was missing"))
 	require.Contains(t, screen, "for up to 83 s, from 0.0 s to 83.0 s (allowed). "+
-		"The report has 15 lesser harms: Distro instances dead for 3.0 s, stale for 1.0 s.")
+		"The report has 15 lesser harms: Distro instances dead but listed for 3.0 s, stale for 1.0 s.")
+}
+
+func TestTheIndexGivesTheWorstHarmOfAScenario(t *testing.T) {
+	with := func(seed uint64, harms ...account.Harm) Result {
+		return Result{Run: run.Run{Seed: seed}, Figures: measure.Figures{Account: &account.Account{Harms: harms}}}
+	}
+	missing := func(length time.Duration) account.Harm {
+		return account.Harm{Kind: "missing", Place: []string{"", "n1"}, Count: 1, To: length, Length: length}
+	}
+	for want, results := range map[string][]Result{
+		"not measured": {{}},
+		"none":         {with(1)},
+		"Seed 2. At n1, an unknown node: 1 live instance was missing for up to 9.0 s, from 0.0 s to 9.0 s (allowed).": {
+			with(1, missing(time.Second)), with(2, missing(9*time.Second)), with(3),
+		},
+	} {
+		require.Equal(t, want, group{results: results}.worstHarm())
+	}
 }

@@ -129,7 +129,7 @@ func (r *records) recountCalls(t *testing.T, harms []saidHarm) {
 		assert.Equal(t, failed, said, "failed %s", row.Title())
 	}
 	for _, h := range harms {
-		if slices.Contains([]string{account.Stopped, account.Failed, account.Slow}, h.kind) {
+		if !slices.Contains(account.Flaws, h.kind) {
 			r.recountTimes(t, h)
 		}
 	}
@@ -169,7 +169,11 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 		}
 	}
 	if h.kind != account.Slow {
-		hasLength = toTheEnd || isNear(max(h.to-h.from, 2*rounding), h.length, roundingOf(h.length)+2*rounding)
+		margin := roundingOf(h.length) + 2*rounding
+		if toTheEnd { // nobody may have called in the last seconds
+			margin += facts.LongOutage
+		}
+		hasLength = isNear(max(h.to-h.from, 2*rounding), h.length, margin)
 	}
 	assert.True(t, begins && (ends || toTheEnd) && hasLength, "%v %v %v: %s", begins, ends, hasLength, h.text)
 }

@@ -158,10 +158,10 @@ func (v views) checkScreen(screen string, cells map[account.Row][]string) {
 
 	flat := strings.Join(strings.Fields(screen), " ")
 	assert.NotContains(v, flat, "…")
-	faults, _, _ := strings.Cut(flat, "Raft (CP)")
+	faults := strings.Join(strings.Fields(strings.Join(parts[:at], " ")), " ")
 	for _, s := range v.Plan.Injections {
 		if s.Harms() && s.HadEffect {
-			assert.Contains(v, faults, words.Tenths(s.At), "the screen lacks %s", s.Text)
+			assert.Regexp(v, `(?i)(from|at) `+words.Tenths(s.At), faults, "the screen lacks %s", s.Text)
 		}
 	}
 	others := slices.DeleteFunc(slices.Clone(v.harms), func(h account.Harm) bool { return h.InTable })
@@ -176,15 +176,16 @@ func (v views) checkScreen(screen string, cells map[account.Row][]string) {
 		shown = append(shown, rest[0])
 	}
 	for _, h := range v.harms {
-		hasLonger := slices.ContainsFunc(v.harms, func(o account.Harm) bool { return o.IsLike(h) && o.Length > h.Length })
-		isTold := strings.Contains(strings.Join(shown, " "), " "+opening.Length(h.Length))
+		isLonger := func(other account.Harm) bool { return other.IsLike(h) && other.Length > h.Length }
+		hasLonger := slices.ContainsFunc(v.harms, isLonger)
+		isTold := regexp.MustCompile(`(for|up to|over) ` + opening.Length(h.Length)).MatchString(strings.Join(shown, " "))
 		assert.True(v, hasLonger || isTold || v.isInCells(h, cells), "%s\nlacks %s", screen, opening.Harm(h))
 	}
 }
 
 // isInCells reports whether a cell at a harm's place and time says that calls failed, or gives a time that is as long.
 func (v views) isInCells(h account.Harm, cells map[account.Row][]string) bool {
-	row, failure := account.Row{Path: h.Path, Use: account.Lists}, h.Kind+"|up to date after"
+	row, failure := account.Row{Path: h.Path, Use: account.Lists}, h.Kind
 	if len(h.Calls) > 0 {
 		row, failure = h.Calls[0].Row, "failed|0 of|none succeeded|stopped|back |slow|served by"
 	}
@@ -194,8 +195,9 @@ func (v views) isInCells(h account.Harm, cells map[account.Row][]string) bool {
 		isLongEnough := slices.ContainsFunc(figure.FindAllString(text, -1), func(said string) bool {
 			return strings.HasSuffix(said, " s") && seconds(said) >= h.Length-time.Second/2
 		})
-		isOfCalls := len(h.Calls) > 0
-		if isThere && regexp.MustCompile(failure).MatchString(text) && (isLongEnough || isOfCalls) {
+		// The calls of a cell are counted or have all failed, and an outage may begin in the column before.
+		isCounted := len(h.Calls) > 0 && regexp.MustCompile(`failed|0 of|none succeeded|back `).MatchString(text)
+		if isThere && regexp.MustCompile(failure).MatchString(text) && (isLongEnough || isCounted) {
 			return true
 		}
 	}

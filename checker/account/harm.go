@@ -56,7 +56,20 @@ const (
 // IsLike reports whether two harms are of one kind and on one path, and stop the same row if they stop any.
 func (h Harm) IsLike(other Harm) bool {
 	sameRows := slices.EqualFunc(h.Calls, other.Calls, func(a, b RowCount) bool { return a.Row == b.Row })
-	return h.Path == other.Path && h.Kind == other.Kind && (sameRows || h.Kind != Stopped)
+	sameKind := h.Kind == other.Kind && h.WithinLease == other.WithinLease
+	return h.Path == other.Path && sameKind && (sameRows || h.Kind != Stopped)
+}
+
+// LongestOfEachKind returns the longest of those harms that are like each other, in the order of the first of them.
+func LongestOfEachKind(harms []Harm) (longest []Harm) {
+	for _, h := range harms {
+		if at := slices.IndexFunc(longest, h.IsLike); at < 0 {
+			longest = append(longest, h)
+		} else if h.Length > longest[at].Length {
+			longest[at] = h
+		}
+	}
+	return longest
 }
 
 // WorstFirst orders harms: first those that violate a guarantee, then outages of the cluster, then the others, and last

@@ -49,7 +49,10 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 		if p.Kind == account.Failed {
 			p.Length = p.To - p.From
 		}
-		if p.Count > 0 || p.Length >= facts.LongOutage { // a witness is often the first to call after a fault
+		isViolation := p.Standing == account.Violated
+		p.InTable = p.InTable && !isViolation // no cell says so
+		// A witness is often the first to call after a fault, and finds the last second of its harm.
+		if p.Count > 0 || p.Length >= facts.LongOutage || isViolation {
 			all = append(all, p.Harm)
 		}
 	}
@@ -57,7 +60,7 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 	return all
 }
 
-// joined adds each of some parts, which are sorted by their start, to the latest earlier one with its key that fits it.
+// joined adds each of some parts, which are sorted by their start, to a recent one with its key that fits it.
 func joined(parts []part, key func(part) string, fits func(first, next part) bool) (all []part) {
 	const lookBack = 16 // keeps the cost linear
 	earlier := map[string][]int{}

@@ -44,7 +44,7 @@ func (t *tabulator) callParts(table *account.Table, verdicts []verdict.Verdict) 
 	}
 	// That a stopped node does not answer muster is no news.
 	isVain := func(p part) bool { return p.Count == 0 && (p.Reason == nodeIsStopped || p.Kind == account.Slow) }
-	return slices.DeleteFunc(stops, isVain), slices.DeleteFunc(series, isVain)
+	return stops, slices.DeleteFunc(series, isVain)
 }
 
 // isStopOfCluster reports whether an outage is a harm of its own. If only one node was tried, that node has failed.
@@ -105,7 +105,7 @@ func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table
 	case account.ByDesign:
 		h.Reason = t.obstacleOf(o.Troubled)
 	case account.WithinBound:
-		h.Reason = "it ended in time"
+		h.Reason = "within the time limit"
 	case account.Excused:
 		h.Reason = o.Excuse
 	}
@@ -127,6 +127,8 @@ func showsCall(table *account.Table, kind string, o account.Outage, call *model.
 			return true
 		case len(cell.Stuck)+len(cell.Stopped) > 0:
 			return slices.Contains(cell.Stopped, node)
+		case len(cell.Unconfirmed) > 0: // the cell says only that
+			return false
 		case cell.Back != nil:
 			return true
 		case kind == account.Stopped:

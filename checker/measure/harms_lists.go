@@ -2,9 +2,11 @@ package measure
 
 import (
 	"slices"
+	"strings"
 
 	"muster/checker/account"
 	"muster/checker/facts"
+	"muster/checker/internal/reach"
 	"muster/checker/verdict"
 )
 
@@ -28,12 +30,12 @@ func propertiesOf(f flaw) []verdict.Property {
 
 // listParts returns a part for each flaw. It leaves out those of a witness while a client's instance has the same flaw.
 func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) (all []part) {
-	ofClients := episodesOf(slices.DeleteFunc(slices.Clone(t.flaws), func(f flaw) bool { return f.ofRollCall }))
+	ofClients, _ := facts.Grouped(
+		episodesOf(slices.DeleteFunc(slices.Clone(t.flaws), func(f flaw) bool { return f.ofRollCall })),
+		func(e account.Episode) string { return e.Holder + e.Flaw }, strings.Compare)
 	for _, f := range t.flaws {
-		isAlike := func(e account.Episode) bool {
-			return e.Holder == f.Holder && e.Flaw == f.name && f.Span.Overlaps(facts.Span{From: e.From, To: e.To})
-		}
-		if f.ofRollCall && slices.ContainsFunc(ofClients, isAlike) {
+		overlaps := func(e account.Episode) bool { return f.Span.Overlaps(facts.Span{From: e.From, To: e.To}) }
+		if f.ofRollCall && slices.ContainsFunc(ofClients[f.Holder+f.name], overlaps) {
 			continue
 		}
 		p := part{instances: map[facts.InstanceID]bool{}, Harm: account.Harm{
@@ -45,6 +47,9 @@ func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) 
 		if f.Late {
 			p.Standing, p.Reason = standingAt(f.Holder, f.Span, verdicts, propertiesOf(f)...)
 		}
+		if f.Late && p.Standing == account.WithinBound && t.isUnpromised(f) {
+			p.Standing = account.NotJudged
+		}
 		if !f.ofRollCall {
 			p.instances[f.ID] = true
 		}
@@ -53,20 +58,26 @@ func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) 
 	return all
 }
 
-// showsFlaw reports whether a cell of the table names a flaw, with at least its length.
+// isUnpromised reports whether a flaw is at a node behind a partial partition, of a path that promises nothing there.
+func (t *tabulator) isUnpromised(f flaw) bool {
+	g := reach.Of(t.in)
+	node, isNode := g.Numbers[f.Holder]
+	middle := f.Span.From + f.Span.Length()/2
+	needsGroup := f.path == account.Raft || !t.in.Traits().AnyNodeServes
+	return isNode && needsGroup && g.InNoGroup(node, facts.Span{From: middle, To: middle})
+}
+
+// showsFlaw reports whether a cell of the table names a flaw, with at least its length and for the same time.
 func showsFlaw(table *account.Table, f flaw) bool {
 	return !f.Lists[0].Pushed() && slices.ContainsFunc(table.Columns(), func(c account.Column) bool {
-		isThere := slices.Contains(c.Nodes, f.Holder) && f.Span.From < c.To && f.Span.To > c.From
-		return isThere && slices.ContainsFunc(c.Cells, func(cell account.Cell) bool {
+		return slices.Contains(c.Nodes, f.Holder) && slices.ContainsFunc(c.Cells, func(cell account.Cell) bool {
 			shown := cell.Flawed
-			if cell.Path != f.path || shown == nil {
+			if cell.Path != f.path || shown == nil || shown.IsRecovery(c) {
 				return false
 			}
-			if shown.IsRecovery(c) { // the cell gives only the end, which is enough for the flaws that came late
-				return f.Span.From >= c.From && f.Span.Length() <= facts.LongOutage && f.Late
-			}
 			isAlike := shown.Flaw == f.name && shown.WithinLease != f.Late && (f.ofRollCall || !shown.OfRollCall)
-			return isAlike && f.Span.Length() <= shown.Whole
+			isThen := f.Span.Overlaps(facts.Span{From: shown.WholeFrom, To: shown.WholeFrom + shown.Whole})
+			return isAlike && isThen && f.Span.Length() <= shown.Whole
 		})
 	})
 }

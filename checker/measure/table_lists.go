@@ -39,9 +39,11 @@ func findFlaws(whole history.Input) (all []flaw) {
 	}
 	add := func(in history.Input, ofRollCall bool) {
 		lists := Followed(in)
-		isDead := map[listed]bool{} // a list that lacks a deregistration is not called stale too
+		deadSince := map[listed]time.Duration{} // lists that only lack a deregistration are not called stale too
 		for _, l := range lists.Lapses {
-			isDead[listed{l.ID, l.Lists[len(l.Lists)-1]}] = l.Flaw == facts.FlawLingering
+			if l.Flaw == facts.FlawLingering {
+				deadSince[listed{l.ID, l.Lists[len(l.Lists)-1]}] = l.Span.From
+			}
 			path := in.Design().PathOf(!l.Flaw.OfPersistent())
 			awaitsExpiry := l.Flaw == facts.FlawDead && unusual(l) && !ofRollCall
 			if l.Late || awaitsExpiry {
@@ -52,7 +54,9 @@ func findFlaws(whole history.Input) (all []flaw) {
 		for _, l := range lists.Outdated {
 			last := l.Lists[len(l.Lists)-1]
 			l.Late = last.Asked >= l.Since+in.Bounds.Sync
-			if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late && !isDead[listed{l.ID, last}] {
+			since, endsDead := deadSince[listed{l.ID, last}]
+			isOnlyDead := endsDead && since <= l.Span.From
+			if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late && !isOnlyDead {
 				all = append(all, flaw{l, "stale", in.Design().PathOf(!byRaft[l.Since]), ofRollCall})
 			}
 		}
@@ -102,6 +106,7 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 	})
 	found := &account.Flawed{
 		Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late, OfRollCall: worst.ofRollCall,
+		WholeFrom: worst.Span.From,
 	}
 	instances := map[facts.InstanceID]bool{}
 	for _, f := range all {

@@ -43,7 +43,10 @@ func Faults(in Input, period span) (inForce, others []account.Fault) {
 }
 
 func newEvent(kind run.Kind, during span, sentence string, machines ...string) event {
-	fault := account.Fault{Kind: kind, Machines: machines, At: during.From, Sentence: sentence}
+	fault := account.Fault{Kind: kind, Machines: machines, At: during.From, Text: sentence, Sentence: sentence}
+	if during.To != facts.Never {
+		fault.Length = during.Length()
+	}
 	return event{Fault: fault, during: during}
 }
 
@@ -106,6 +109,7 @@ func faultEvents(in Input) (all []event) {
 		stated := asBegun(slowRemedies, s)
 		boots := bootsAfter(in.Plan, i)
 		e := newEvent(s.Kind, facts.InForce(s), describeStep(in.Run, stated, len(boots) > 0), s.Machines...)
+		e.Text = s.Text
 		e.disturbs = s.HadEffect && s.Harms()
 		if len(boots) == 1 {
 			if text, fits := describeReboot(in.Run, stated, asBegun(slowRemedies, in.Plan.Injections[boots[0]])); fits {

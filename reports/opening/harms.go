@@ -15,11 +15,16 @@ import (
 // This file words the harms of a run.
 
 // also describes the harms that the table lacks, up to a number. A last sentence counts the others, and gives the longest
-// of each kind that no sentence has.
+// of each kind that neither a sentence nor the table has.
 func also(a *account.Account, maximum int) (sentences []string) {
-	all := slices.DeleteFunc(slices.Clone(cmp.Or(a, &account.Account{}).Harms), func(h account.Harm) bool {
-		return h.InTable
-	})
+	var all, inTable []account.Harm
+	for _, h := range cmp.Or(a, &account.Account{}).Harms {
+		if h.InTable {
+			inTable = append(inTable, h)
+		} else {
+			all = append(all, h)
+		}
+	}
 	if len(all) <= maximum+1 { // counting one would be no shorter
 		maximum = len(all)
 	}
@@ -29,37 +34,25 @@ func also(a *account.Account, maximum int) (sentences []string) {
 	if len(all) == maximum {
 		return sentences
 	}
-	var longest []account.Harm
-	for _, h := range all[maximum:] {
-		if at := slices.IndexFunc(longest, h.IsLike); at < 0 {
-			longest = append(longest, h)
-		} else if h.Length > longest[at].Length {
-			longest[at] = h
-		}
-	}
 	var kinds []string
 	previous := ""
-	for _, h := range longest {
+	for _, h := range account.LongestOfEachKind(all[maximum:]) {
 		isAsLong := func(shown account.Harm) bool { return shown.IsLike(h) && shown.Length >= h.Length }
-		if !slices.ContainsFunc(all[:maximum], isAsLong) {
-			kinds = append(kinds, withoutSubject(KindOf(h), previous)+" for "+Length(h.Length))
-			previous = KindOf(h)
+		if slices.ContainsFunc(slices.Concat(inTable, all[:maximum]), isAsLong) {
+			continue
 		}
+		subject, state := kindOf(h)
+		if subject != previous {
+			state = subject + " " + state
+		}
+		kinds = append(kinds, state+" for "+Length(h.Length))
+		previous = subject
 	}
 	last := fmt.Sprintf("The report has %d lesser harms", len(all)-maximum)
 	if len(kinds) > 0 {
 		last += ": " + strings.Join(kinds, ", ")
 	}
 	return append(sentences, last+".")
-}
-
-// withoutSubject returns only the last word of a kind's name, if the previous name has the same other words.
-func withoutSubject(name, previous string) string {
-	last := strings.LastIndex(name, " ") + 1
-	if strings.HasPrefix(previous, name[:last]) {
-		return name[last:]
-	}
-	return name
 }
 
 // WorstOverSeeds describes the worst harm of each kind in some runs, unless the table of its run has it. seeds names the runs.
@@ -103,6 +96,8 @@ func PlaceOf(h account.Harm) string {
 	switch {
 	case h.AtAllNodes:
 		return string(account.AllNodes)
+	case slices.Contains(h.Place, ""):
+		return strings.Join(append(known(h.Place), "an unknown node"), ", ")
 	case !h.AtSubscribers:
 		return namesOf(h.Place)
 	case len(h.Place) > maxNames || h.Count == 0: // a witness has no name that users know
@@ -153,14 +148,23 @@ func WhatOf(h account.Harm) string {
 
 // KindOf names the kind of a harm with its path: "Raft writes stopped", "Distro instances missing".
 func KindOf(h account.Harm) string {
-	name := "instances " + h.Kind
-	switch h.Kind {
-	case account.Stopped:
-		name = stoppedNoun(h) + "s stopped"
-	case account.Failed, account.Slow:
-		name = "calls " + h.Kind
+	subject, state := kindOf(h)
+	return subject + " " + state
+}
+
+func kindOf(h account.Harm) (subject, state string) {
+	subject, state = "instances", h.Kind
+	switch {
+	case h.Kind == account.Stopped:
+		subject = stoppedNoun(h) + "s"
+	case h.Kind == account.Failed, h.Kind == account.Slow:
+		subject = "calls"
+	case h.WithinLease:
+		state = "dead but within their lease"
+	case h.Kind == "dead":
+		state = "dead but listed"
 	}
-	return strings.TrimSpace(h.Path.Name() + " " + name)
+	return strings.TrimSpace(h.Path.Name() + " " + subject), state
 }
 
 func stoppedNoun(h account.Harm) string {
