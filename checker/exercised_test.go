@@ -143,7 +143,7 @@ func TestExercised(t *testing.T) {
 			under(firstOptional, withoutEffect(busy(50).fault("isolate", 1, 2))),
 			Undecided, "none of the scenario's faults had an effect"},
 		{"a condition may fail because of the nodes", under(`{"load": {}}`, busy(50).sometimes(history.MemberDown)),
-			Undecided, "either the nodes failed to react to the faults, or no fault provokes the condition"},
+			Undecided, "no fault of this run provoked it; to decide it, add such a fault to plan"},
 		{"the cause excuses a skipped fault", skippedLive(run.SkipUnsupported, "reworded"), Holds, "1 of 2 faults"},
 		{"its text does not", skippedLive(run.SkipNoTarget, "unsupported"), Undecided, "was not injected"},
 		{"a stage could inject no fault", on("live", unsupported()), Undecided, "none of the scenario's faults"},

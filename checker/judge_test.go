@@ -95,7 +95,7 @@ func TestVerdictsNameTheFaultsThatWereSkipped(t *testing.T) {
 	}{
 		{[]run.Injection{hit, restart}, Holds, `^[^;]*$`},
 		{[]run.Injection{skipped, restart}, Undecided,
-			`^crash the leader at 0.000 s was not injected: no node leads; `},
+			`^crash the leader at 0.000 s was not injected: no node leads`},
 		{[]run.Injection{hit, skipped}, Holds, `; not injected, and so not checked: crash the leader at 0.000 s$`},
 		{[]run.Injection{hit, skipped, skipped, skipped, skipped, skipped}, Holds, ` and 2 other faults$`},
 	} {

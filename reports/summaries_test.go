@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/account"
+	"muster/checker/measure"
 	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/model/run"

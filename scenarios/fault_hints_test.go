@@ -46,8 +46,8 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 		{planOf("15s narrow-link, rate: 1000"), []string{"It is in bytes, not bits: 125000 is 1 Mbit/s"}},
 		{planOf("15s kill, on: n1, rate: 5"), []string{"for; `muster scenarios --faults` describes the other kinds"}},
 		{planOf("15s restart, on: [n1], for: 10s"), []string{"{kind: terminate, for: 10s}, which ends with a restart"}},
-		{planOf("15s kill, on: n1") + "load: {reads: stale}", []string{"write read_modes: [local]"}},
-		{planOf("15s kill, on: n1") + "load: {direct: 1}", []string{`"direct": choose one of`}},
+		{planOf("15s kill, on: n1") + "load: {reads: stale}",
+			[]string{"write read_modes: [local] for reads that may be stale, or read_modes: [linearizable]"}},
 		{planOf("15s heal, for: 10s"), []string{"which ends with a heal"}},
 		{planOf("15s partition, sides: [n1, n2], one_way: true"), []string{"what the first side sends to the second"}},
 		{planOf("15s isolate, on: n1, every: 30s"), []string{"is in force for 5 s of every 10 s"}},
@@ -100,4 +100,10 @@ func TestTheReadmesScenario(t *testing.T) {
 	require.True(t, found)
 	shown, _, _ := strings.Cut(after, "```")
 	assert.Len(t, filled(t, shown).Plan, 7)
+}
+
+func TestAHintOffersNoInternalField(t *testing.T) {
+	_, err := decodeFile("own.yaml", []byte(planOf("15s kill, on: n1")+"load: {direct: 1}"))
+	require.ErrorContains(t, err, `"direct": choose one of`)
+	require.NotContains(t, err.Error(), "direct_reads")
 }

@@ -158,7 +158,8 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 	toTheEnd := h.to == r.Run.Lasted
 	var begins, ends, hasLength bool
 	for _, o := range r.operations {
-		if r.rowOf(o).Path != h.path {
+		isOfSeries := isOfMuster(o) == (len(h.counts) == 0) && slices.Contains(h.place, nodeOf(o))
+		if isOfHarm := isOfSeries || h.kind == account.Stopped; !isOfHarm || r.rowOf(o).Path != h.path {
 			continue
 		}
 		begins = begins || failedOrHung(o) && isNear(o.Invoked.T, h.from, startMargin)

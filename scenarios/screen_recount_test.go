@@ -185,20 +185,21 @@ func (v views) checkScreen(screen string, cells map[account.Row][]string) {
 
 // isInCells reports whether a cell at a harm's place and time says that calls failed, or gives a time that is as long.
 func (v views) isInCells(h account.Harm, cells map[account.Row][]string) bool {
-	row, failure := account.Row{Path: h.Path, Use: account.Lists}, h.Kind
+	rows, failure := []account.RowCount{{Row: account.Row{Path: h.Path, Use: account.Lists}}}, h.Kind
 	if len(h.Calls) > 0 {
-		row, failure = h.Calls[0].Row, "failed|0 of|none succeeded|stopped|back |slow|served by"
+		rows, failure = h.Calls, "failed|0 of|none succeeded|stopped|back |slow"
 	}
+	isLongEnough := func(said string) bool { return seconds(said) >= h.Length-time.Second/2 }
 	for i, c := range v.table.Columns() {
-		text := cells[row][i]
-		isThere := c.From <= h.To && h.From < c.To && slices.Contains(c.Nodes, h.Place[0])
-		isLongEnough := slices.ContainsFunc(figure.FindAllString(text, -1), func(said string) bool {
-			return strings.HasSuffix(said, " s") && seconds(said) >= h.Length-time.Second/2
-		})
-		// The calls of a cell are counted or have all failed, and an outage may begin in the column before.
-		isCounted := len(h.Calls) > 0 && regexp.MustCompile(`failed|0 of|none succeeded|back `).MatchString(text)
-		if isThere && regexp.MustCompile(failure).MatchString(text) && (isLongEnough || isCounted) {
-			return true
+		isThere := slices.ContainsFunc(h.Place, func(node string) bool { return slices.Contains(c.Nodes, node) })
+		for _, row := range rows {
+			text := cells[row.Row][i]
+			// The calls of a cell are counted or have all failed, and an outage may begin in the column before.
+			isCounted := len(h.Calls) > 0 && regexp.MustCompile(`failed|0 of|none succeeded|back `).MatchString(text)
+			hasFigure := isCounted || slices.ContainsFunc(figure.FindAllString(text, -1), isLongEnough)
+			if isThere && c.From <= h.To && h.From < c.To && regexp.MustCompile(failure).MatchString(text) && hasFigure {
+				return true
+			}
 		}
 	}
 	return false

@@ -35,7 +35,7 @@ type Harm struct {
 	Calls []RowCount `json:"calls,omitempty"`
 
 	Standing Standing `json:"standing"`
-	// Reason is a clause that says why the harm is allowed, if that is known.
+	// Reason follows the word "allowed", if it is known: "without a majority".
 	Reason string `json:"reason,omitempty"`
 	// WithinLease is set for dead instances that were listed for no longer than their leases.
 	WithinLease bool `json:"within_lease,omitempty"`

@@ -28,8 +28,11 @@ type part struct {
 
 // sort returns a key that the parts of one harm share.
 func (p part) sort() string {
-	return fmt.Sprint(p.Path, p.Kind, p.AtSubscribers, p.Standing, p.Reason, p.InTable, p.ToTheEnd)
+	return fmt.Sprint(p.Path, p.Kind, p.AtSubscribers, p.Standing, p.Reason, p.InTable, p.ToTheEnd, p.isOfWitnesses())
 }
+
+// isOfWitnesses reports whether the part has no call or instance of a client.
+func (p part) isOfWitnesses() bool { return p.Count+len(p.instances) == 0 }
 
 // harms returns Account.Harms.
 func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all []account.Harm) {
@@ -38,7 +41,7 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 	slices.SortStableFunc(others, func(a, b part) int { return cmp.Compare(a.From, b.From) })
 	atOnePlace := joined(others, func(p part) string { return p.sort() + p.Place[0] },
 		func(first, next part) bool { return next.From <= first.To })
-	acrossPlaces := joined(atOnePlace, part.sort, func(first, next part) bool {
+	acrossPlaces := joined(withoutEchoes(atOnePlace), part.sort, func(first, next part) bool {
 		return next.From-first.From < facts.LongOutage && (next.To-first.To).Abs() < facts.LongOutage
 	})
 	for _, p := range append(stops, acrossPlaces...) {
@@ -58,6 +61,17 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 	}
 	slices.SortStableFunc(all, account.WorstFirst)
 	return all
+}
+
+// withoutEchoes removes the parts of witnesses to which a part of the clients comes close. Each part has one place.
+func withoutEchoes(parts []part) []part {
+	byKind, _ := facts.Grouped(parts, func(p part) string { return fmt.Sprint(p.Path, p.Kind, p.Place) }, cmp.Compare)
+	return slices.DeleteFunc(parts, func(p part) bool {
+		return p.isOfWitnesses() && slices.ContainsFunc(byKind[fmt.Sprint(p.Path, p.Kind, p.Place)], func(other part) bool {
+			covers := other.From-facts.LongOutage < p.From && p.To < other.To+facts.LongOutage
+			return covers && !other.isOfWitnesses()
+		})
+	})
 }
 
 // joined adds each of some parts, which are sorted by their start, to a recent one with its key that fits it.

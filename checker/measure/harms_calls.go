@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker/account"
 	"muster/checker/facts"
@@ -29,23 +30,29 @@ func (t *tabulator) callParts(table *account.Table, verdicts []verdict.Verdict) 
 	for _, row := range account.Rows {
 		byNode, nodes := facts.Grouped(t.calls[row], history.NodeOf, strings.Compare)
 		for _, node := range nodes {
-			for _, kind := range []string{account.Failed, account.Slow} {
+			for _, sort := range callSorts {
 				belongs := func(o *model.Operation) bool {
-					return troubled(o) && !inStop[o] && account.Succeeded(o) == (kind == account.Slow)
+					isOfKind := account.Succeeded(o) == (sort.kind == account.Slow)
+					return troubled(o) && !inStop[o] && isOfKind && account.IsWitness(o) == sort.ofWitnesses
 				}
 				for _, o := range t.seriesAmong(byNode[node], belongs) {
 					o.Row = row
 					o.Node = node
 					setStanding(t.in.Whole(), verdicts, &o)
-					series = append(series, t.callPart(kind, o, table))
+					series = append(series, t.callPart(sort.kind, o, table))
 				}
 			}
 		}
 	}
 	// That a stopped node does not answer muster is no news.
-	isVain := func(p part) bool { return p.Count == 0 && (p.Reason == nodeIsStopped || p.Kind == account.Slow) }
-	return stops, slices.DeleteFunc(series, isVain)
+	return stops, slices.DeleteFunc(series, func(p part) bool { return p.Count == 0 && p.Reason == whileStopped })
 }
+
+// callSorts are the sorts of series. Those of witnesses stand apart, so that a count and its times are of the same calls.
+var callSorts = []struct {
+	kind        string
+	ofWitnesses bool
+}{{account.Failed, false}, {account.Slow, false}, {account.Failed, true}}
 
 // isStopOfCluster reports whether an outage is a harm of its own. If only one node was tried, that node has failed.
 func isStopOfCluster(o account.Outage) bool {
@@ -54,31 +61,37 @@ func isStopOfCluster(o account.Outage) bool {
 	return ofCluster(o) && !o.IsNarrow() && isWide && hasFailure
 }
 
-// seriesAmong groups those of a node's calls that a test accepts. A long pause ends a series if a call was served in it,
-// or a fault ended.
+// seriesAmong groups those of a node's calls that a test accepts. A long time without trouble ends a series if a call
+// was served in it, or a fault ended.
 func (t *tabulator) seriesAmong(calls []*model.Operation, belongs func(*model.Operation) bool) (all []account.Outage) {
-	wasServed := false
+	var lastTrouble time.Duration
+	isOpen, wasServed := false, false
 	for _, o := range calls {
-		if !belongs(o) {
-			wasServed = wasServed || account.Succeeded(o)
+		if !troubled(o) {
+			wasServed = true
 			continue
 		}
-		last := len(all) - 1
-		isNew := last < 0
-		if !isNew && o.Invoked.T-all[last].To > facts.LongOutage {
-			next, _ := slices.BinarySearch(t.finder.remedies, all[last].To)
-			isNew = wasServed || next < len(t.finder.remedies) && t.finder.remedies[next] < o.Invoked.T
+		next, _ := slices.BinarySearch(t.finder.remedies, lastTrouble)
+		hasRemedy := next < len(t.finder.remedies) && t.finder.remedies[next] < o.Invoked.T
+		mayHaveRecovered := wasServed || hasRemedy
+		if mayHaveRecovered && o.Invoked.T-lastTrouble > facts.LongOutage {
+			isOpen = false
 		}
-		if isNew {
+		lastTrouble = max(lastTrouble, o.Invoked.T, o.Completed.T)
+		wasServed = account.Succeeded(o)
+		if !belongs(o) {
+			continue
+		}
+		if !isOpen {
 			all = append(all, account.Outage{From: o.Invoked.T})
-			last++
+			isOpen = true
 		}
-		all[last].To = max(all[last].To, o.Invoked.T, o.Completed.T)
-		all[last].Troubled = append(all[last].Troubled, o)
-		wasServed = false
+		last := &all[len(all)-1]
+		last.To = max(last.To, o.Invoked.T, o.Completed.T)
+		last.Troubled = append(last.Troubled, o)
 	}
-	if last := len(all) - 1; last >= 0 {
-		all[last].IsOngoing = !wasServed
+	if isOpen {
+		all[len(all)-1].IsOngoing = !wasServed
 	}
 	return all
 }
@@ -103,11 +116,11 @@ func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table
 	h.Calls = []account.RowCount{{Row: o.Row, Count: h.Count}}
 	switch o.Standing {
 	case account.ByDesign:
-		h.Reason = t.obstacleOf(o.Troubled)
+		h.Reason = t.obstacleOf(o.Troubled, kind == account.Stopped)
 	case account.WithinBound:
 		h.Reason = "within the time limit"
 	case account.Excused:
-		h.Reason = o.Excuse
+		h.Reason = "as " + o.Excuse
 	}
 	return part{Harm: h}
 }
@@ -140,10 +153,11 @@ func showsCall(table *account.Table, kind string, o account.Outage, call *model.
 	return false
 }
 
-const nodeIsStopped = "the node was down or paused"
+const whileStopped, withoutMajority = "while down or paused", "without a majority"
 
-// obstacleOf says what kept most of some calls from being served.
-func (t *tabulator) obstacleOf(calls []*model.Operation) string {
+// obstacleOf says what kept most of some calls from being served. One stopped node does not explain an outage of the
+// cluster, but a lost majority does.
+func (t *tabulator) obstacleOf(calls []*model.Operation, isOfCluster bool) string {
 	g := reach.Of(t.in)
 	with, obstacles := facts.Grouped(calls, func(o *model.Operation) string {
 		node, isKnown := g.Numbers[history.NodeOf(o)]
@@ -152,14 +166,17 @@ func (t *tabulator) obstacleOf(calls []*model.Operation) string {
 		case !isKnown:
 			return ""
 		case !g.Always(during, func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) }):
-			return nodeIsStopped
+			return whileStopped
 		case !g.Always(during, func(e *reach.Epoch) bool { return e.ReachedNodes[g.Homes[o.Invoked.Client]].Has(node) }):
-			return "the clients were cut off from the node"
-		case !g.Always(during, func(e *reach.Epoch) bool { return e.Quorum.Has(node) }):
-			return "the node had no majority"
+			return "while cut off from the clients"
+		case history.MayNeedLeader(o) && !g.Always(during, func(e *reach.Epoch) bool { return e.Quorum.Has(node) }):
+			return withoutMajority
 		}
 		return ""
 	}, strings.Compare)
+	if isOfCluster && with[withoutMajority] != nil {
+		return withoutMajority
+	}
 	return slices.MaxFunc(obstacles, func(a, b string) int { return cmp.Compare(len(with[a]), len(with[b])) })
 }
 

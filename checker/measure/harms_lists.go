@@ -2,7 +2,6 @@ package measure
 
 import (
 	"slices"
-	"strings"
 
 	"muster/checker/account"
 	"muster/checker/facts"
@@ -28,21 +27,14 @@ func propertiesOf(f flaw) []verdict.Property {
 	return append(slices.Clip(ofAnyFlaw), verdict.NoGhost)
 }
 
-// listParts returns a part for each flaw. It leaves out those of a witness while a client's instance has the same flaw.
+// listParts returns a part for each flaw.
 func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) (all []part) {
-	ofClients, _ := facts.Grouped(
-		episodesOf(slices.DeleteFunc(slices.Clone(t.flaws), func(f flaw) bool { return f.ofRollCall })),
-		func(e account.Episode) string { return e.Holder + e.Flaw }, strings.Compare)
 	for _, f := range t.flaws {
-		overlaps := func(e account.Episode) bool { return f.Span.Overlaps(facts.Span{From: e.From, To: e.To}) }
-		if f.ofRollCall && slices.ContainsFunc(ofClients[f.Holder+f.name], overlaps) {
-			continue
-		}
 		p := part{instances: map[facts.InstanceID]bool{}, Harm: account.Harm{
 			Path: f.path, Kind: f.name, Place: []string{f.Holder}, From: f.Span.From, To: f.Span.To,
 			AtSubscribers: f.Lists[0].Pushed() && !t.in.Run.HasApplication(f.Holder),
 			ToTheEnd:      f.ToTheEnd, Length: f.Span.Length(), InTable: showsFlaw(table, f),
-			Standing: account.WithinBound, Reason: "the lease had not run out", WithinLease: !f.Late,
+			Standing: account.WithinBound, Reason: "until the lease ends", WithinLease: !f.Late,
 		}}
 		if f.Late {
 			p.Standing, p.Reason = standingAt(f.Holder, f.Span, verdicts, propertiesOf(f)...)
@@ -83,11 +75,12 @@ func showsFlaw(table *account.Table, f flaw) bool {
 }
 
 // standingAt returns how the verdicts on some properties judge what one place showed in a period. For an excused harm
-// it also returns the name of the tolerance or known failure.
+// it also returns the reason, which names the tolerance or known failure.
 func standingAt(
 	place string, during facts.Span, verdicts []verdict.Verdict, properties ...verdict.Property,
-) (standing account.Standing, excuse string) {
+) (standing account.Standing, reason string) {
 	standing = account.NotJudged
+	excuse := ""
 	for _, v := range verdicts {
 		if !slices.Contains(properties, v.Property) || v.Outcome == verdict.Undecided {
 			continue
@@ -110,7 +103,7 @@ func standingAt(
 		}
 	}
 	if excuse != "" {
-		return account.Excused, excuse
+		return account.Excused, "as " + excuse
 	}
 	return standing, ""
 }

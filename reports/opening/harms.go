@@ -188,10 +188,6 @@ func allowance(h account.Harm) string {
 		return "not " + verdict.Allowed
 	case h.Standing == account.NotJudged:
 		return string(run.NotChecked)
-	case h.Reason == "":
-		return verdict.Allowed
-	case h.Standing == account.Excused:
-		return verdict.Allowed + " as " + h.Reason
 	}
-	return verdict.Allowed + ": " + h.Reason
+	return strings.TrimSpace(verdict.Allowed + " " + h.Reason)
 }

@@ -151,7 +151,7 @@ type failures struct {
 	excused      *tolerance.Excuses[*model.Operation]
 	witnesses    witnesses
 	denied       map[*model.Operation]bool
-	// failedCount counts the calls without an answer, whether or not they were owed one.
+	// failedCount counts the clients' calls without an answer, whether or not they were owed one.
 	failedCount int
 	relapses    map[relapseKey]*relapses
 }
@@ -163,7 +163,7 @@ func (f *failures) add(o *model.Operation) {
 	}
 	if len(all) == 0 {
 		isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0 // it may be meant to be refused
-		if o.Completed.Phase != model.OK && !isAnsweredScript {
+		if o.Completed.Phase != model.OK && !isAnsweredScript && !account.IsWitness(o) {
 			f.failedCount++
 		}
 		return
@@ -199,7 +199,7 @@ func (f *failures) add(o *model.Operation) {
 	if !exempt && isWitness {
 		f.noteAttempt(o, took, answered)
 	}
-	if !answered {
+	if !answered && !account.IsWitness(o) {
 		f.failedCount++
 	}
 	if owed && f.misread(o, took) {
