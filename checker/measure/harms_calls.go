@@ -135,7 +135,11 @@ func showsCall(table *account.Table, kind string, o account.Outage, call *model.
 		if !isInside || !slices.Contains(c.Nodes, node) || at < 0 {
 			continue
 		}
+		// The length of an outage is that of its column, and then the time that the next one gives.
+		endIsShown := o.IsOngoing || table.After != nil && table.After.From == c.To && table.After.Cells[at].Back != nil
 		switch cell := c.Cells[at]; {
+		case kind == account.Stopped && !cell.WasServed():
+			return endIsShown
 		case !cell.WasServed(), call.Completed.T > c.To, slices.Contains(cell.Stuck, node):
 			return true
 		case len(cell.Stuck)+len(cell.Stopped) > 0:
