@@ -161,7 +161,8 @@ func TestACellHidesNoOtherTimeOfItsFlaw(t *testing.T) {
 	a := instance(1, "1")
 	s := ephemeralSketch(100).registers("e1", a, 1, 1.1).observes("n1", 2, 10, a).observes("n1", 10, 30).
 		observes("n1", 30, 50, a).observes("n1", 50, 60).observes("n1", 60, 100, a)
-	require.Regexp(t, `(?s)1 missing instance for up to 20 s\n.*missing for up to 10 s, from 50.0 s to 60.0 s`, tableOf(s))
+	require.Regexp(t, `(?s)1 missing instance for up to 20 s\n.*missing for up to 10 s, from 50.0 s to 60.0 s`,
+		tableOf(s))
 }
 
 func TestFailuresThatNothingPromisesAreCounted(t *testing.T) {

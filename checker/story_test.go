@@ -50,7 +50,8 @@ func TestAStepThatOnlyEndsFaultsHasNoSentence(t *testing.T) {
 		{At: at(5), Kind: run.KindResume, Text: "resume n1, n3", Machines: []string{"n1", "n3"}, HadEffect: true},
 		{At: at(9), Kind: run.KindResume, Text: "resume n2", Machines: []string{"n2"}, HadEffect: true},
 	}
-	require.Equal(t, "n1 and n2 were paused from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s.", faultsOf(s.input()))
+	require.Equal(t, "n1 and n2 were paused from 2.0 s to 9.0 s. n3 was paused from 3.0 s to 5.0 s.",
+		faultsOf(s.input()))
 }
 
 func TestRepeatedFaultsShareASentenceIfThereAreMany(t *testing.T) {

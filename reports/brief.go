@@ -55,8 +55,9 @@ func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	if r.Folder != "" {
 		rows = append(rows, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
 	}
-	// Repeating an undecided run does not decide it.
-	if slices.ContainsFunc(b.Items, brief.Item.Fails) || r.cutShort() {
+	// Repeating an undecided run does not decide it, but may be the only way to see its report.
+	lacksReport := r.Folder == "" && len(b.Items) > 0
+	if slices.ContainsFunc(b.Items, brief.Item.Fails) || r.cutShort() || lacksReport {
 		rows = append(rows, brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)})
 	}
 	return rows

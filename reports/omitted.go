@@ -104,13 +104,23 @@ func omissionsOf(results ...Result) (o omissions) {
 // changed decide whether objectives are met, so they count in a run that has some.
 func requestedOmissions(results ...Result) (o omissions) {
 	for _, r := range results {
-		_, objectives := splitObjectives(r.Verdicts)
-		o.addRun(slices.DeleteFunc(slices.Clone(r.Omitted), func(one run.Omission) bool {
-			decides := one.Kind == run.Changed && len(objectives) > 0
-			return one.OfDefault && !decides
-		}))
+		requested, _ := r.splitOmissions()
+		o.addRun(requested)
 	}
 	return o
+}
+
+// splitOmissions returns the omissions of requestedOmissions, and the others.
+func (r Result) splitOmissions() (requested, others []run.Omission) {
+	_, objectives := splitObjectives(r.Verdicts)
+	for _, one := range r.Omitted {
+		if decides := one.Kind == run.Changed && len(objectives) > 0; decides || !one.OfDefault {
+			requested = append(requested, one)
+		} else {
+			others = append(others, one)
+		}
+	}
+	return requested, others
 }
 
 // unpromised counts the default checks that the run's system does not allow.

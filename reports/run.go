@@ -178,7 +178,9 @@ func (s *shownRun) page() (runPage, error) {
 	}
 	p.Violations = s.violations()
 	p.Claim = s.testedClaim()
-	p.Untold, p.Omitted = s.absentFiles, OmissionLines(s.Omitted)
+	p.Untold = s.absentFiles
+	_, ofDefaults := s.splitOmissions() // the brief has the others
+	p.Omitted = OmissionLines(ofDefaults)
 	_, p.AllPhases = s.onePhase()
 	return p, err
 }

@@ -312,7 +312,6 @@ func TestWhatCameFromARunCannotTakeOverThePage(t *testing.T) {
 	f.change = func(r *run.Run) { r.Claim, r.Options = hostile, map[string]string{hostile: hostile} }
 	f.verdicts[0].Reason = hostile
 	f.verdicts[3].Evidence[0].Text = hostile
-	f.verdicts[1].Evidence[1].File = "../../etc/passwd.html"
 	_, _, root := reportOf(t, f)
 	requireSelfContained(t, root)
 	require.Len(t, elements(root, func(n *html.Node) bool { return n.Data == "script" }), 1)

@@ -65,9 +65,10 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 
 // withoutEchoes removes the parts of witnesses to which a part of the clients comes close. Each part has one place.
 func withoutEchoes(parts []part) []part {
-	byKind, _ := facts.Grouped(parts, func(p part) string { return fmt.Sprint(p.Path, p.Kind, p.Place) }, cmp.Compare)
+	key := func(p part) string { return fmt.Sprint(p.Path, p.Kind, p.Place) }
+	byKey, _ := facts.Grouped(parts, key, cmp.Compare)
 	return slices.DeleteFunc(parts, func(p part) bool {
-		return p.isOfWitnesses() && slices.ContainsFunc(byKind[fmt.Sprint(p.Path, p.Kind, p.Place)], func(other part) bool {
+		return p.isOfWitnesses() && slices.ContainsFunc(byKey[key(p)], func(other part) bool {
 			covers := other.From-facts.LongOutage < p.From && p.To < other.To+facts.LongOutage
 			return covers && !other.isOfWitnesses()
 		})

@@ -48,7 +48,7 @@ func (t *tabulator) callParts(table *account.Table, verdicts []verdict.Verdict) 
 	return stops, slices.DeleteFunc(series, func(p part) bool { return p.Count == 0 && p.Reason == whileStopped })
 }
 
-// callSorts are the sorts of series. Those of witnesses stand apart, so that a count and its times are of the same calls.
+// callSorts are the sorts of series. Those of witnesses stand apart, so that a count has the times of its calls.
 var callSorts = []struct {
 	kind        string
 	ofWitnesses bool
@@ -99,8 +99,8 @@ func (t *tabulator) seriesAmong(calls []*model.Operation, belongs func(*model.Op
 // callPart returns the harm of an outage or a series, which has its standing.
 func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table) part {
 	h := account.Harm{
-		Path: o.Path, Kind: kind, Place: nodesOf(o.Troubled), From: o.From, To: o.To, Standing: o.Standing, InTable: true,
-		ToTheEnd: kind != account.Slow && o.IsOngoing && t.in.End()-o.To < facts.LongOutage,
+		Path: o.Path, Kind: kind, Place: nodesOf(o.Troubled), From: o.From, To: o.To, Standing: o.Standing,
+		InTable: true, ToTheEnd: kind != account.Slow && o.IsOngoing && t.in.End()-o.To < facts.LongOutage,
 	}
 	for _, call := range o.Troubled {
 		h.InTable = h.InTable && showsCall(table, kind, o, call)
@@ -166,12 +166,13 @@ func (t *tabulator) obstacleOf(calls []*model.Operation, isOfCluster bool) strin
 	with, obstacles := facts.Grouped(calls, func(o *model.Operation) string {
 		node, isKnown := g.Numbers[history.NodeOf(o)]
 		during := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
+		isReached := func(e *reach.Epoch) bool { return e.ReachedNodes[g.Homes[o.Invoked.Client]].Has(node) }
 		switch {
 		case !isKnown:
 			return ""
 		case !g.Always(during, func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) }):
 			return whileStopped
-		case !g.Always(during, func(e *reach.Epoch) bool { return e.ReachedNodes[g.Homes[o.Invoked.Client]].Has(node) }):
+		case !g.Always(during, isReached):
 			return "while cut off from the clients"
 		case history.MayNeedLeader(o) && !g.Always(during, func(e *reach.Epoch) bool { return e.Quorum.Has(node) }):
 			return withoutMajority

@@ -81,7 +81,9 @@ func TestFailures(t *testing.T) {
 		"violated":    {run.Run{}, []verdict.Verdict{durable(verdict.Violated)}, []verdict.Property{verdict.Durable}},
 		"undecided":   {run.Run{}, []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{verdict.Durable}},
 		"not checked": {run.Run{}, nil, []verdict.Property{earlyEnd}},
-		"aborted":     {ended(run.Aborted), []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{earlyEnd}},
+		"aborted": {
+			ended(run.Aborted), []verdict.Verdict{durable(verdict.Undecided)}, []verdict.Property{earlyEnd},
+		},
 		"the clients exited after a violation": {
 			ended(run.Exited), []verdict.Verdict{durable(verdict.Violated)}, []verdict.Property{earlyEnd,
 				verdict.Durable},

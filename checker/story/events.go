@@ -23,8 +23,8 @@ type event struct {
 	disturbs bool
 }
 
-// Faults describes the faults, the routine operations, the exits and the deaths of clients and servers in a run. inForce
-// has those of a period, and others the rest. It does not need the input's operations.
+// Faults describes the faults, the routine operations, the exits and the deaths of clients and servers in a run.
+// inForce has those of a period, and others the rest. It does not need the input's operations.
 func Faults(in Input, period span) (inForce, others []account.Fault) {
 	all := slices.Concat(faultEvents(in), requestEvents(in), silences(in), serverDeaths(in))
 	for _, exit := range in.Plan.Exits {
@@ -138,8 +138,8 @@ func faultEvents(in Input) (all []event) {
 	return all
 }
 
-// leaderAt returns the node that was the last to be elected before a moment, unless it has stepped down or started again
-// since. states holds the nodes' starts and changes of state.
+// leaderAt returns the node that was the last to be elected before a moment, unless it has stepped down or started
+// again since. states holds the nodes' starts and changes of state.
 func leaderAt(states []run.NodeEvent, at time.Duration) (leader string) {
 	for _, e := range states {
 		switch {

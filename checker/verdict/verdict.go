@@ -27,8 +27,6 @@ type Evidence struct {
 	Conflict *Conflict `json:"conflict,omitempty"`
 	// Stack is the traceback of a blocked goroutine.
 	Stack string `json:"stack,omitempty"`
-	// File names a picture in the run folder. Only earlier releases wrote one.
-	File string `json:"file,omitempty"`
 }
 
 // Property names what a checker judges. Its value is the name in scenario files and reports, such as "no-loss".

@@ -133,10 +133,12 @@ func TestAKilledRunClaimsOnlyWhatItHasRecorded(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, exit.Failed, code)
 		require.Equal(t, isKilled, strings.Contains(screen.String(), "assumed: crash of n2"), &screen)
-		for _, text := range []string{screen.String(), contents(t, folder)["report.html"]} {
+		page := contents(t, folder)["report.html"]
+		for _, text := range []string{screen.String(), page} {
 			require.Equal(t, !isKilled, strings.Contains(text, "had no effect"), text)
-			require.Equal(t, !isKilled, strings.Contains(text, "muster simulate brief --seed 1"), text)
 		}
+		require.Equal(t, !isKilled, strings.Contains(page, "muster simulate brief --seed 1"))
+		require.NotContains(t, screen.String(), "muster simulate", "the same run would be undecided again")
 	}
 }
 
