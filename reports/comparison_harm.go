@@ -93,8 +93,8 @@ func sentences(texts ...string) string {
 // minLonger is how much longer a harm must last to be shown.
 const minLonger = time.Second
 
-// contrasted returns the kinds of harm whose longest case is longer on the changed build, or that newly violate a guarantee.
-// The worst come first. The accounts may be nil.
+// contrasted returns the kinds of harm whose longest case is longer on the changed build, or that newly violate a
+// guarantee. The worst come first. The accounts may be nil.
 func contrasted(base, changed *account.Account) opening.Table {
 	t := opening.Table{Head: []string{"before", "after"}}
 	if base == nil || changed == nil {

@@ -62,7 +62,7 @@ func newFixture(seed uint64) fixture {
 				{T: 14200 * time.Millisecond, Text: "write acknowledged", Client: "p2", Op: 31,
 					Node: "n2", Service: &service},
 				{T: 18400 * time.Millisecond, Text: "read <b>without</b> it", Client: "p4", Op: 77, Node: "n1",
-					Service: &service, File: "porcupine-orders.html"},
+					Service: &service},
 			}},
 		{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds,
 			Guarantee: "No acknowledged persistent write is missing in the end.", Reason: "288 acknowledged writes."},

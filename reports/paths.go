@@ -80,8 +80,8 @@ func tableText(title string, t opening.Table) string {
 	if len(t.Rows) == 0 {
 		return ""
 	}
-	caption := strings.TrimSpace(strings.Join(t.Faults, " ") + " " + t.Caption)
-	return words.Paragraph(escaped(title+": "+cmp.Or(caption, brief.NoFaults))) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
+	caption := cmp.Or(strings.TrimSpace(strings.Join(t.Faults, " ")+" "+t.Caption), brief.NoFaults)
+	return words.Paragraph(escaped(title+": "+caption)) + "\n" + strings.Join(t.Lines(), "\n") + "\n\n"
 }
 
 // firstScreen returns all that a terminal shows of a single run.

@@ -471,7 +471,9 @@ func TestExcusedRequestsAreNamed(t *testing.T) {
 func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
 	harm := func(kind string, length time.Duration) account.Harm {
-		return account.Harm{Path: account.Distro, Kind: kind, Place: []string{"n1"}, Count: 1, To: length, Length: length}
+		return account.Harm{
+			Path: account.Distro, Kind: kind, Place: []string{"n1"}, Count: 1, To: length, Length: length,
+		}
 	}
 	r.Figures.Account.Harms = nil
 	for i := range time.Duration(20) {

@@ -134,7 +134,8 @@ func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
 
 // youngClients returns clients that connect once the cluster has recovered, and die as it is stable.
 func youngClients(stable time.Duration) []model.Scripted {
-	return atEachOwner("young", model.GRPC, does(stable-2*time.Second, model.Register), does(stable, model.ClientSilent))
+	arrives := does(stable-2*time.Second, model.Register)
+	return atEachOwner("young", model.GRPC, arrives, does(stable, model.ClientSilent))
 }
 
 // oppositeWriters returns a client for each node and each other owner. It registers just after each fault has begun,

@@ -52,7 +52,8 @@ func parseHarm(t *testing.T, text string, r run.Run) saidHarm {
 	if parts[2] == "all nodes" {
 		h.place = r.Nodes()
 	}
-	h.kind = kindsByWord[slices.IndexFunc(kindsByWord, func(k [2]string) bool { return strings.Contains(text, k[0]) })][1]
+	hasWord := func(kind [2]string) bool { return strings.Contains(text, kind[0]) }
+	h.kind = kindsByWord[slices.IndexFunc(kindsByWord, hasWord)][1]
 	if stopped := stoppedNoun.FindStringSubmatch(text); stopped != nil {
 		h.counts[stopped[1]], _ = strconv.Atoi(cmp.Or(stopped[2], "0"))
 	}
@@ -223,7 +224,7 @@ func (r *records) recountLists(t *testing.T, harms []saidHarm, table *account.Ta
 	for _, c := range table.Columns() {
 		for _, cell := range c.Cells {
 			if f := cell.Flawed; f != nil {
-				h := saidHarm{text: "a cell: " + f.Flaw, kind: f.Flaw, place: c.Nodes, length: f.Whole, from: c.From, to: c.To}
+				h := saidHarm{text: "a cell", kind: f.Flaw, place: c.Nodes, length: f.Whole, from: c.From, to: c.To}
 				if !f.OfRollCall {
 					h.counts = map[string]int{"instance": f.Instances}
 				}

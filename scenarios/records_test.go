@@ -98,8 +98,8 @@ func (l heldList) find(key model.InstanceKey) *model.Instance {
 // presence returns what is wrong with the presence or the health of an ephemeral instance in a list, and since when. It
 // allows no delay.
 func (r *records) presence(id namedInstance, l heldList) (_ facts.Flaw, since time.Duration) {
-	// last is the last acknowledged registration or deregistration, and sign the client's last sign of life. opposite is
-	// the first later attempt to undo last.
+	// last is the last acknowledged registration or deregistration, and sign the client's last sign of life.
+	// opposite is the first later attempt to undo last.
 	var last, sign, opposite model.Operation
 	for _, w := range r.writes[id] {
 		call := w.Invoked.Call
@@ -138,7 +138,8 @@ func (r *records) presence(id namedInstance, l heldList) (_ facts.Flaw, since ti
 	return facts.FlawNone, 0
 }
 
-// staleness reports whether a list shows a state of an instance that an acknowledged write has replaced, and since when.
+// staleness reports whether a list shows a state of an instance that an acknowledged write has replaced, and
+// since when.
 func (r *records) staleness(id namedInstance, l heldList) (_ facts.Flaw, since time.Duration) {
 	shown := l.find(id.key)
 	if shown == nil && id.ephemeral {

@@ -178,7 +178,8 @@ func (v views) checkScreen(screen string, cells map[account.Row][]string) {
 	for _, h := range v.harms {
 		isLonger := func(other account.Harm) bool { return other.IsLike(h) && other.Length > h.Length }
 		hasLonger := slices.ContainsFunc(v.harms, isLonger)
-		isTold := regexp.MustCompile(`(for|up to|over) ` + opening.Length(h.Length)).MatchString(strings.Join(shown, " "))
+		length := regexp.MustCompile(`(for|up to|over) ` + opening.Length(h.Length))
+		isTold := slices.ContainsFunc(shown, length.MatchString)
 		assert.True(v, hasLonger || isTold || v.isInCells(h, cells), "%s\nlacks %s", screen, opening.Harm(h))
 	}
 }
@@ -192,12 +193,13 @@ func (v views) isInCells(h account.Harm, cells map[account.Row][]string) bool {
 	isLongEnough := func(said string) bool { return seconds(said) >= h.Length-time.Second/2 }
 	for i, c := range v.table.Columns() {
 		isThere := slices.ContainsFunc(h.Place, func(node string) bool { return slices.Contains(c.Nodes, node) })
+		isThen := c.From <= h.To && h.From < c.To
 		for _, row := range rows {
 			text := cells[row.Row][i]
 			// The calls of a cell are counted or have all failed, and an outage may begin in the column before.
 			isCounted := len(h.Calls) > 0 && regexp.MustCompile(`failed|0 of|none succeeded|back `).MatchString(text)
 			hasFigure := isCounted || slices.ContainsFunc(figure.FindAllString(text, -1), isLongEnough)
-			if isThere && c.From <= h.To && h.From < c.To && regexp.MustCompile(failure).MatchString(text) && hasFigure {
+			if isThere && isThen && regexp.MustCompile(failure).MatchString(text) && hasFigure {
 				return true
 			}
 		}

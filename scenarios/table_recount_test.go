@@ -240,8 +240,8 @@ func (r *records) recountLeader(t *testing.T, c account.Column) {
 	assert.Equal(t, elections, c.Leader.Elections, r.Folder)
 }
 
-// isBetweenEvents reports whether a time leads from a fault, a change of a node's state or a column's start to an election
-// or the end of the column or run.
+// isBetweenEvents reports whether a time leads from a fault, a change of a node's state or a column's start to an
+// election or the end of the column or run.
 func (r *records) isBetweenEvents(length time.Duration, c account.Column) bool {
 	starts, ends := []time.Duration{c.From}, []time.Duration{c.To, r.Run.Lasted}
 	for _, s := range r.Plan.Injections {

@@ -15,8 +15,8 @@ import (
 // copied.
 type Row struct{ Label, Text string }
 
-// Screen returns the lines for a terminal, with control characters escaped. title names the run. Long lines are wrapped,
-// and nothing is cut.
+// Screen returns the lines for a terminal, with control characters escaped. title names the run. Long lines are
+// wrapped, and nothing is cut.
 func (b Brief) Screen(title string, rows ...Row) []string {
 	heading := title + ": " + b.Result()
 	faults := b.Table.Faults

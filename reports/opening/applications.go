@@ -9,7 +9,7 @@ import (
 
 // This file words what a table says about a team's own applications.
 
-// requestsRow returns the row of the requests to the consumers. They belong to no node, so only the first side has a cell.
+// requestsRow returns the row of the requests to the consumers. They belong to no node, so only one side has a cell.
 func requestsRow(columns []account.Column) Row {
 	row := Row{Name: string(account.RequestsRow.Use), key: account.RequestsRow, Cells: make([]Cell, len(columns))}
 	for i, c := range columns {

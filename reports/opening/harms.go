@@ -14,8 +14,8 @@ import (
 
 // This file words the harms of a run.
 
-// also describes the harms that the table lacks, up to a number. A last sentence counts the others, and gives the longest
-// of each kind that neither a sentence nor the table has.
+// also describes the harms that the table lacks, up to a number. A last sentence counts the others, and gives the
+// longest of each kind that neither a sentence nor the table has.
 func also(a *account.Account, maximum int) (sentences []string) {
 	var all, inTable []account.Harm
 	for _, h := range cmp.Or(a, &account.Account{}).Harms {
@@ -55,7 +55,8 @@ func also(a *account.Account, maximum int) (sentences []string) {
 	return append(sentences, last+".")
 }
 
-// WorstOverSeeds describes the worst harm of each kind in some runs, unless the table of its run has it. seeds names the runs.
+// WorstOverSeeds describes the worst harm of each kind in some runs, unless the table of its run has it.
+// seeds names the runs.
 func WorstOverSeeds(seeds []string, accounts []*account.Account) (sentences []string) {
 	type ofSeed struct {
 		account.Harm

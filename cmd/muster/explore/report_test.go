@@ -101,7 +101,8 @@ func TestTheSummaryCountsRunsWithAVoidPromise(t *testing.T) {
 	p := explore.Progress{Held: map[verdict.Property]int{verdict.Kept: 1}}
 	require.NotContains(t, summaryOf(t, nats, p), "runs not checked")
 	p.Unpromised = map[verdict.Property]int{verdict.Spread: 2, verdict.Kept: 7}
-	require.Contains(t, summaryOf(t, nats, p), "runs not checked, since their faults void the promise: kept 7, spread 2")
+	require.Contains(t, summaryOf(t, nats, p),
+		"runs not checked, since their faults void the promise: kept 7, spread 2")
 }
 
 func TestTheSummaryNamesTheTriggersOfKnownBugs(t *testing.T) {
