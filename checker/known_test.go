@@ -77,11 +77,18 @@ func TestAnOldListOfAnyReplicaUndoesNoWrite(t *testing.T) {
 	overwritten := func(s *sketch) *sketch {
 		return s.registers("c1", third, 52, 52.1).allObserve(53, 60, third, later)
 	}
+	stepsBackAt := func(at float64) *sketch { // the instance may expire from 50 s on
+		return ephemeralSketch(60).registers("c1", subject, 1, 1.1).onLinks(run.KindIsolate, 2, 3, "n3", "n1", "n2").
+			registers("c1", second, 20, 20.1).allObserve(4, 20, subject).allObserve(21, at, second).
+			allObserve(at, 51, subject).allObserve(51, 60).tolerating().readingAnyReplica()
+	}
 	for name, c := range map[string]struct {
 		sketch *sketch
 		kind   IncidentKind
 		want   Symptom
 	}{
+		"it expires soon":      {stepsBackAt(48), Late, StaleRead},
+		"it expires later":     {stepsBackAt(40), Wrong, LostWrite},
 		"an old list":          {overwritten(stepsBack(subject)).readingAnyReplica(), Late, StaleRead},
 		"it has a later write": {overwritten(stepsBack(subject, later)).readingAnyReplica(), Wrong, LostWrite},
 		"it is the last write": {stepsBack(subject).readingAnyReplica(), Wrong, LostWrite},

@@ -76,8 +76,8 @@ const StaleRead = "answered a linearizable read with an old state"
 //	n3 lists   v2 v2 | restart | v1 v1 v2    late, if another node has v2
 //	all list   v2 v2 | restart | v1 v1 v3    wrong
 //
-// If any replica may answer, v1 may be the list of one that is behind. If v3 comes within Bounds.Sync of the step back,
-// it may have come before another replica answered.
+// If any replica may answer, v1 may be the list of one that is behind. If v3 or the expiry of v2 comes within
+// Bounds.Sync of the step back, it may have come before another replica answered.
 func (t *track) undone(c *allowed.Check, p *phase) bool {
 	period := facts.Span{From: p.undoes.Asked, To: p.lists[0].Answered}
 	// After a fault, old overrides may arrive later than a new registration.
@@ -89,7 +89,10 @@ func (t *track) undone(c *allowed.Check, p *phase) bool {
 	overwritten := slices.ContainsFunc(t.instance.Actions, func(a facts.Action) bool {
 		return a.Call != model.Heartbeat && p.undoes.Answered < a.Invoked && a.Invoked <= soon
 	})
-	if t.in.Traits().ReadsAnyReplica && overwritten && !t.showsLaterWrite(c) {
+	sign := history.LastSign(t.instance.Actions, soon)
+	wasListed := t.ephemeral && p.undoes.Entry(t.id.Key) != nil
+	expires := wasListed && sign != nil && sign.Invoked+t.instance.MinRemovalAge <= soon
+	if t.in.Traits().ReadsAnyReplica && (overwritten || expires) && !t.showsLaterWrite(c) {
 		return false
 	}
 	shown := t.instance.State(p.undoes.Entry(t.id.Key))
