@@ -101,7 +101,6 @@ func (f fixture) write(t testing.TB, folder run.Folder) run.Folder {
 			in.Bounds.Converge = 5 * time.Second // the last fault ends 15 s before the run does
 			return checker.Measure(in)
 		})))
-	require.NoError(t, folder.WriteFile("porcupine-orders.html", []byte("<p>a picture")))
 	return folder
 }
 
