@@ -235,7 +235,7 @@ func TestFirstScreenInABrowser(t *testing.T) {
 			check("the table fits, and the picture leads into the timeline on a "+name, func(v visitor) {
 				v.open(failing, size[0], size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx,
-					`document.querySelector("#legend").offsetTop`), size[1])
+					`Math.round(document.querySelector("table.paths").getBoundingClientRect().bottom)`), size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
 				v.click(".overview .axis", "0.5")
 				v.soon(`Math.abs(document.getElementById("timeline-at").value - 30) < 0.5`)

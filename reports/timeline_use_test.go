@@ -111,6 +111,7 @@ func TestACrowdedPageInABrowser(t *testing.T) {
 			require.Contains(v, v.drawn(), "10.200.0.100|:8000#east|10.200.0.100|:8001#east")
 		})
 		check("on a phone, whatever is cut says so", 390, func(v visitor) {
+			v.run(`document.querySelectorAll("details").forEach(folded => folded.open = true)`)
 			v.soon(`(cut => cut.length > 2 && cut.every(e => getComputedStyle(e, "::before").content.includes("more")))(
 				[...document.querySelectorAll("body *")].filter(e =>
 					e.scrollWidth > e.clientWidth + 1 && getComputedStyle(e).overflowX === "auto"))`)
