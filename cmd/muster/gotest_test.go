@@ -86,9 +86,6 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 		CombinedOutput()
 	require.Regexp(t, `— crash n1\n +1s — on n1, /log vanished \(4 bytes\)`, string(log))
 	folder := strings.Trim(string(regexp.MustCompile(`muster explain (.*)`).FindSubmatch(log)[1]), "'")
-	page, err := os.ReadFile(run.Folder(folder).Path(run.ReportFile))
-	require.NoError(t, err)
-	require.Regexp(t, `(?s)n1 lost power at 1.0.s and stayed down.*on n1, /log vanished \(4 bytes\)`, string(page))
 
 	expect := func(wantCode int, want string, command ...string) {
 		t.Helper()
@@ -102,6 +99,9 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404`, "trace", "--messages")
 	expect(exit.Failed, "must be a new or empty folder", "replay", "--out", out)
 	expect(exit.OK, `(?s)What experiments show.*clean seeds of the test.*report.html`, "explain")
+	page, err := os.ReadFile(run.Folder(folder).Path(run.ReportFile))
+	require.NoError(t, err)
+	require.Regexp(t, `(?s)n1 lost power at 1.0.s and stayed down.*on n1, /log vanished \(4 bytes\)`, string(page))
 	t.Setenv("CHANGED", "2")
 	expect(exit.Failed, "the test does not reproduce", "replay", "--until=1s")
 	t.Chdir(out)
