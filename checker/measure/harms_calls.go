@@ -137,7 +137,10 @@ func showsCall(table *account.Table, kind string, o account.Outage, call *model.
 		}
 		// The length of an outage is that of its column, and then the time that the next one gives.
 		endIsShown := o.IsOngoing || table.After != nil && table.After.From == c.To && table.After.Cells[at].Back != nil
+		isUncounted := call.Completed.T > c.To && c.To-call.Invoked.T < facts.Noticeable
 		switch cell := c.Cells[at]; {
+		case !cell.WasTried(), isUncounted && cell.WasServed():
+			return false
 		case kind == account.Stopped && !cell.WasServed():
 			return endIsShown
 		case !cell.WasServed(), call.Completed.T > c.To, slices.Contains(cell.Stuck, node):
