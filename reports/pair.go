@@ -58,7 +58,8 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 	c.Pair.addTable("Verdicts:", was, is)
 	for _, v := range changed.Verdicts {
 		if name := v.Property.Described(); v.Outcome == verdict.Violated && was[name] == is[name] {
-			c.Notes = append(c.Notes, fmt.Sprintf("In both runs, %s is %s.", name, is[name]))
+			_, evidence := signature.FirstEvidence(changed.Run, v)
+			c.Notes = append(c.Notes, fmt.Sprintf("In both runs, %s is %s: %s.", name, is[name], evidence))
 		}
 	}
 	c.Pair.addTable("What clients saw:", base.longestHarms(), changed.longestHarms())
@@ -111,15 +112,11 @@ func (s *shownRun) inputs() map[string]string {
 	return all
 }
 
-// outcomes returns each verdict in a word. A violation also says what clients suffered.
+// outcomes returns each verdict in a word.
 func (s *shownRun) outcomes() map[string]string {
 	all := map[string]string{}
 	for _, v := range s.Verdicts {
 		all[v.Property.Described()] = v.Word()
-		if v.Outcome == verdict.Violated {
-			_, evidence := signature.FirstEvidence(s.Run, v)
-			all[v.Property.Described()] += ": " + evidence
-		}
 	}
 	return all
 }
