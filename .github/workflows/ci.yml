@@ -16,10 +16,6 @@ jobs:
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 90 }}
     env:
       MUSTER_CAMPAIGNS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 1 || 0 }}
-    strategy:
-      fail-fast: false
-      matrix:
-        go: [oldstable, stable]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -27,7 +23,7 @@ jobs:
       - uses: actions/setup-go@v6
         id: go
         with:
-          go-version: ${{ matrix.go }}
+          go-version: stable
           cache: false # the next step has Go's caches, and muster's too
       - uses: actions/cache@v5
         with:

@@ -1,5 +1,5 @@
 module muster/examples/websocket
 
-go 1.26
+go 1.27.0
 
 require github.com/coder/websocket v1.8.15

@@ -3,11 +3,9 @@ package graft
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"go/ast"
 	"go/parser"
 	"go/printer"
-	"go/scanner"
 	"go/token"
 	"path"
 	"slices"
@@ -34,10 +32,12 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	if strings.HasSuffix(name, ".s") {
 		return w.graftAssembler(source, built, touch), nil
 	}
-	o := &original{source: source, set: token.NewFileSet()}
-	if err := o.parse(name); err != nil {
+	set := token.NewFileSet()
+	file, err := parser.ParseFile(set, name, source, parser.ParseComments|parser.SkipObjectResolution)
+	if err != nil {
 		return nil, err
 	}
+	o := &original{source: source, set: set, file: file}
 	if x, ok := w.of(name, built); ok && x.action == dropped { // the whole file
 		var signatures []string
 		for _, declaration := range o.file.Decls {
@@ -70,22 +70,6 @@ func (w wanted) graft(name string, source []byte, built []int, touch func(name, 
 	}
 	o.blankUnusedImports()
 	return o.result(), nil
-}
-
-// parse accepts methods with type parameters, which Go 1.27 has. The parser of Go 1.26 reports and skips them.
-func (o *original) parse(name string) (err error) {
-	const how = parser.ParseComments | parser.SkipObjectResolution | parser.AllErrors
-	o.file, err = parser.ParseFile(o.set, name, o.source, how)
-	list, ok := errors.AsType[scanner.ErrorList](err)
-	if !ok {
-		return err
-	}
-	return scanner.ErrorList(slices.DeleteFunc(list, func(e *scanner.Error) bool {
-		return slices.ContainsFunc(o.file.Decls, func(declaration ast.Decl) bool {
-			f, ok := declaration.(*ast.FuncDecl)
-			return ok && f.Recv != nil && e.Pos.Offset == o.offset(f.Name.End()) && o.source[e.Pos.Offset] == '['
-		})
-	})).Err()
 }
 
 // graftFunction applies an action to a function and returns the text to hash.

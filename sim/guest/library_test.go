@@ -16,7 +16,7 @@ import (
 	"muster/sim/graft"
 )
 
-var accept = flag.String("accept", "", "releases of Go for which releases.txt is rewritten, such as go1.26.8,go1.27.3")
+var accept = flag.String("accept", "", "releases of Go for which releases.txt is rewritten, such as go1.27.3,go1.28.0")
 
 // TestReleases shows that our part of the standard library fits each accepted release, which is fetched for it. With
 // -accept, it shows what has changed from one release to the next, and accepts that.
@@ -53,26 +53,20 @@ func TestReleases(t *testing.T) {
 // one that fits builds.
 func TestAnotherGoIsFetched(t *testing.T) {
 	slow.Test(t, "it builds several programs of its own")
-	own, err := findToolchain(t.Context(), ".", "")
-	require.NoError(t, err)
+	const older = "go1.26.8"
+	t.Setenv("GOTOOLCHAIN", older)
 	known, err := graft.ParseAccepted(releasesText)
 	require.NoError(t, err)
 	fitting := known.Releases()[len(known)-1]
-	if own.Version == fitting {
-		fitting = known.Releases()[0]
-	}
-	before := releasesText
-	defer func() { releasesText = before }()
-	releasesText = graft.Accepted{fitting: known[fitting]}.String()
 
 	var notes bytes.Buffer
 	for range 2 { // it is said once
-		tools, overlay, err := chooseToolchain(t.Context(), ".", t.TempDir(), false, &notes)
+		tools, overlay, err := chooseToolchain(t.Context(), t.TempDir(), t.TempDir(), false, &notes)
 		require.NoError(t, err)
 		require.Equal(t, fitting, tools.Version)
 		require.FileExists(t, overlay)
 	}
-	require.Regexp(t, `^muster: the standard library of `+own.Version+` differs from `+fitting+
+	require.Regexp(t, `^muster: the standard library of `+older+` differs from `+fitting+
 		` in .*: programs for simulated machines are built with `+fitting+`\n$`, notes.String())
 }
 

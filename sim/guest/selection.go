@@ -48,16 +48,6 @@ func (t toolchain) system(s port.System) port.System {
 // system returns s with the toolchain's release and the program's tags.
 func (j *job) system(s port.System) port.System { return j.tools.system(s).With(j.tags...) }
 
-// lineFolder returns the folder for line directives that gives a package its usual name in stack traces. dir is where
-// the go command finds it. Since Go 1.27 a relative folder would be resolved within our cache, which -trimpath does not
-// remove.
-func (t toolchain) lineFolder(name, dir string) string {
-	if t.minor() >= 27 {
-		return dir
-	}
-	return name
-}
-
 // mayKnowGuests reports whether a package's mention of wasip1 or wasm is taken to mean a simulated machine. In a
 // project whose tests are built, it means the real wasip1, which can do much less.
 func (j *job) mayKnowGuests(p *listed) bool { return p.own() && !j.test }
@@ -147,7 +137,7 @@ func (j *job) port(p *listed) (changes port.Files, _ error) {
 		if j.goTest.covers(p) {
 			s.files = marked(s.files)
 		}
-		changes = files.Convert(s.files, j.system(wasm), j.tools.lineFolder(p.tracePath(), j.builtIn(p)))
+		changes = files.Convert(s.files, j.system(wasm), j.builtIn(p))
 		return true
 	})
 	return changes, err

@@ -76,7 +76,7 @@ func (j *job) portStandardTests(p *listed, files port.Files) (changes port.Files
 	code, tests := files.Split()
 	system := j.system(linux)
 	if slices.Contains(linuxLibrary, p.ImportPath) || sameNames(code.For(system), code.For(j.system(wasm))) {
-		changes = tests.Convert(asOnLinux(tests.For(system)), j.system(wasm), j.tools.lineFolder(p.ImportPath, p.Dir))
+		changes = tests.Convert(asOnLinux(tests.For(system)), j.system(wasm), p.Dir)
 	} else {
 		system = j.system(wasm)
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // Convert returns the changes that make the go command build exactly the selected files for a system, when the
-// package's folder holds f. A nil content removes a file. Selected assembly must define no function. folder is the
-// package's name in stack traces.
+// package's folder holds f. A nil content removes a file. Selected assembly must define no function. folder is where
+// the go command finds the package: a relative folder would be resolved in the overlay, which -trimpath keeps.
 func (f Files) Convert(selected Files, built System, folder string) Files {
 	changes := Files{}
 	for name, source := range f {

@@ -1,6 +1,6 @@
 module programs
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/VictoriaMetrics/fastcache v1.13.2
