@@ -202,18 +202,18 @@ var kindsOfFlaws = map[facts.Flaw]string{
 func (r *records) recountLists(t *testing.T, harms []saidHarm, table *account.Table) {
 	stretches := r.stretches()
 	check := func(h saidHarm) {
-		var lengths []time.Duration
+		hasLength := false
 		instances := map[namedInstance]bool{}
 		for _, s := range stretches {
 			if s.isIn(h) && s.isOfMuster() == (h.counts["instance"] == 0) {
-				lengths = append(lengths, s.to-s.from)
+				// muster divides the old values of an ephemeral instance by the first change that they lack.
+				isPart := s.isUnsure && h.length < s.to-s.from
+				hasLength = hasLength || isPart || (s.to-s.from-h.length).Abs() <= onePoll
 				instances[s.id] = true
 			}
 		}
 		assert.LessOrEqual(t, h.counts["instance"], len(instances), h.text)
-		assert.True(t, slices.ContainsFunc(lengths, func(length time.Duration) bool {
-			return (length - h.length).Abs() <= onePoll
-		}), "%s: %v at %v, not %v", h.text, h.length, h.place, slices.Sorted(slices.Values(lengths)))
+		assert.True(t, hasLength, "no stretch of %v at %v: %s", h.length, h.place, h.text)
 	}
 	ofLists := slices.DeleteFunc(slices.Clone(harms), func(h saidHarm) bool {
 		return !slices.Contains(account.Flaws, h.kind)

@@ -150,11 +150,12 @@ func (v views) checkScreen(screen string, cells map[account.Row][]string) {
 	parts := strings.Split(screen, "\n\n")
 	at := slices.IndexFunc(parts, func(part string) bool { return strings.Contains(part, "Distro (AP)") })
 	table, _, _ := strings.Cut(parts[at][strings.Index(parts[at], "Raft (CP)"):], "\n  also")
+	unit := regexp.MustCompile(` s\b`)
 	var ofCells []string
 	for _, row := range cells {
-		ofCells = append(ofCells, figure.FindAllString(strings.ReplaceAll(strings.Join(row, " "), " s", ""), -1)...)
+		ofCells = append(ofCells, figure.FindAllString(unit.ReplaceAllString(strings.Join(row, " | "), ""), -1)...)
 	}
-	assert.Subset(v, ofCells, figure.FindAllString(strings.ReplaceAll(table, " s", ""), -1), screen)
+	assert.Subset(v, ofCells, figure.FindAllString(unit.ReplaceAllString(table, ""), -1), screen)
 
 	flat := strings.Join(strings.Fields(screen), " ")
 	assert.NotContains(v, flat, "…")
