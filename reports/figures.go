@@ -24,18 +24,3 @@ func milliseconds(ms float64) string {
 func figureName(name string) string {
 	return strings.ReplaceAll(strings.TrimSuffix(name, "_ms"), "_", " ")
 }
-
-// quantity formats a value with its unit, to about four digits.
-func quantity(value float64, unit string) string {
-	if verdict.IsNever(value) {
-		return verdict.NeverRecovered
-	}
-	text := fmt.Sprintf("%.4g", value)
-	if value >= 1000 || value <= -1000 {
-		text = fmt.Sprintf("%.0f", value)
-	}
-	if unit == "" {
-		return text
-	}
-	return text + " " + unit
-}

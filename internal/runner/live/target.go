@@ -171,7 +171,9 @@ func (t *Target) Listen(heard func(run.LogLine)) { t.heard = heard }
 func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "stop their operations") }
 
 // CallRoll makes the clients begin the next of Load.RollCalls now.
-func (t *Target) CallRoll() error { return t.clients.notify(syscall.SIGUSR2, "try every call at each node") }
+func (t *Target) CallRoll() error {
+	return t.clients.notify(syscall.SIGUSR2, "try every call at each node")
+}
 
 // Namespace returns the namespace that the clients write to.
 func (t *Target) Namespace() string { return t.data.Namespace() }

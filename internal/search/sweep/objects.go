@@ -52,6 +52,7 @@ func (q *Queue) File(ctx context.Context, name string) ([]byte, error) {
 // offer stores the files of a plan.
 func (q *Queue) offer(ctx context.Context, files map[string][]byte) error {
 	for name, content := range files {
+		//lint:ignore SA1019 S2 is part of the format of stored queues.
 		if err := q.store(ctx, filePrefix+name, s2.EncodeBetter(nil, content)); err != nil {
 			return fmt.Errorf("storing the file %s: %w", name, err)
 		}
