@@ -159,7 +159,7 @@ func (r *records) staleness(id namedInstance, l heldList) (_ facts.Flaw, since t
 	}
 	since = l.asked
 	for _, w := range r.writes[id] {
-		if succeeded(w) && w.Invoked.Call != model.Heartbeat && w.Invoked.T > written {
+		if succeeded(w) && w.Invoked.Call != model.Heartbeat && w.Invoked.T >= written {
 			since = min(since, w.Completed.T)
 		}
 	}
