@@ -41,8 +41,8 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 	const shown = "all 3 nodes served their clients"
 	checkExamples(t, Available, []example{
 		{"each node serves after the bound", others().accepts("c1", "n1", write, 61), Holds, shown},
-		{"or in a roll call after the heal", called.accepts("roll-call-writer-n1", "n1", write, 55), Holds, shown},
-		{"but not before one", others().accepts("roll-call-silent-n1", "n1", write, 41), Holds, untried},
+		{"or in a roll call after the heal", called.accepts("test-call-writer-n1", "n1", write, 55), Holds, shown},
+		{"but not before one", others().accepts("test-call-silent-n1", "n1", write, 41), Holds, untried},
 		{"the clients stop within the bound", others().accepts("c1", "n1", write, 45), Holds, untried},
 		{"they leave the node during its fault", others().failsEach("n1", write, 11, 12), Holds, untried},
 		{"and are served nowhere", healed().failsEach("n1", write, 11, 12), Undecided, failing},
@@ -56,10 +56,10 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 }
 
 func TestTheUpdateOfARollCallNeedsAWitness(t *testing.T) {
-	const writer = "roll-call-writer-n1"
+	const writer = "test-call-writer-n1"
 	updates := func(s *sketch, outcome model.Phase) *sketch {
-		return s.accepts("roll-call-writer-n2", "n2", model.Update, 70).
-			accepts("roll-call-writer-n3", "n3", model.Update, 70).
+		return s.accepts("test-call-writer-n2", "n2", model.Update, 70).
+			accepts("test-call-writer-n3", "n3", model.Update, 70).
 			does(writer, model.Update, "n1", 70, 70.1, outcome, func(_, _ *model.Record) {})
 	}
 	cutUntil := func(end float64) *sketch {

@@ -43,7 +43,11 @@ type RollCall struct {
 }
 
 // RollCallPrefix starts the names of the clients of roll calls. After Load.Prefix, it starts those of their services.
-const RollCallPrefix = "roll-call-"
+// Evidence quotes these names, so they use the term of the reports.
+const RollCallPrefix = "test-call-"
+
+// storedRollCallPrefix is RollCallPrefix in the histories of earlier releases.
+const storedRollCallPrefix = "roll-call-"
 
 // The names of the services of roll calls, after Load.Prefix.
 const (
@@ -62,8 +66,18 @@ func (l Load) ProbesInRollCall() bool {
 
 // OfRollCall reports whether a client or a service belongs to roll calls.
 func OfRollCall(client string, service Service) bool {
-	return strings.HasPrefix(client, RollCallPrefix) || strings.HasSuffix(service.Name, RollCallEphemeral) ||
-		strings.HasSuffix(service.Name, RollCallSecond) || strings.HasSuffix(service.Name, RollCallPersistent)
+	for _, prefix := range []string{RollCallPrefix, storedRollCallPrefix} {
+		if strings.HasPrefix(client, prefix) {
+			return true
+		}
+		for _, name := range []string{RollCallEphemeral, RollCallSecond, RollCallPersistent} {
+			before, isNamed := strings.CutSuffix(service.Name, name[len(RollCallPrefix):])
+			if isNamed && strings.HasSuffix(before, prefix) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // Registers reports whether any of the load's clients registers ephemeral instances, or else persistent ones.

@@ -183,7 +183,7 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 func nodeOf(o model.Operation) string { return cmp.Or(o.Completed.Node, o.Invoked.Node) }
 
 func isOfMuster(o model.Operation) bool {
-	return o.Invoked.Call == model.Observe || strings.Contains(o.Invoked.Client+o.Invoked.Service.Name, "roll-call")
+	return o.Invoked.Call == model.Observe || strings.Contains(o.Invoked.Client+o.Invoked.Service.Name, model.RollCallPrefix)
 }
 
 func failedOrHung(o model.Operation) bool {
@@ -257,4 +257,6 @@ func (s wrongStretch) isIn(h saidHarm) bool {
 	return isThere && kindsOfFlaws[s.how] == h.kind && h.from-rounding <= s.to && s.from <= h.to+rounding
 }
 
-func (s wrongStretch) isOfMuster() bool { return strings.Contains(s.id.service.Name, "roll-call") }
+func (s wrongStretch) isOfMuster() bool {
+	return strings.Contains(s.id.service.Name, model.RollCallPrefix)
+}

@@ -90,7 +90,7 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 	silentSince := map[string]time.Duration{} // by address
 	for _, o := range in.History.Operations() {
 		call := o.Invoked
-		if strings.HasPrefix(call.Client, "roll-call-silent") && call.Instance != nil {
+		if strings.HasPrefix(call.Client, "test-call-silent") && call.Instance != nil {
 			silentSince[call.Instance.IP] = o.Completed.T
 		}
 		for _, listed := range o.Completed.Instances {
