@@ -224,7 +224,7 @@ func appendCharacter(to []byte, text string, char rune, size int) []byte {
 	case char < ' ':
 		return append(to, '\\', 'u', '0', '0', digits[char>>4], digits[char&15])
 	case char == utf8.RuneError && size == 1:
-		return append(to, `\ufffd`...)
+		return utf8.AppendRune(to, utf8.RuneError)
 	case char == '\u2028' || char == '\u2029': // they end lines in JavaScript
 		return append(to, '\\', 'u', '2', '0', '2', digits[char&15])
 	}

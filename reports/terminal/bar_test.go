@@ -17,7 +17,7 @@ func TestBarIsRemoved(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var screen bytes.Buffer
 			p := &Bar{total: 3, meter: progress.NewMeter(3, 1)}
-			p.draw(&screen, mpb.WithAutoRefresh())
+			p.draw(&screen, mpb.WithAutoRefresh(), mpb.ForceTTY())
 			for range runs {
 				p.Finished("calm seed 1", "as expected", true)
 			}
