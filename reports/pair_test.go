@@ -56,7 +56,7 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	require.Contains(t, string(html), `href="../report.html#timeline?at=32.002000"`)
 	for _, want := range []string{
 		"| build of registry | 9f86d081884c | 0123456789ab |", "ébefore | …é", "éafter |",
-		"report.html#timeline?at=32.002000", "agree” | holds | violated: ",
+		"report.html#timeline?at=32.002000", "agree” | holds | violated |",
 	} {
 		require.Contains(t, markdown, want)
 	}
