@@ -22,7 +22,7 @@ func (s *sketch) accounted(t *testing.T, properties ...Property) ([]Verdict, mea
 		expected[p] = Holds
 	}
 	in := s.input().indexed()
-	verdicts := judge(t.Context(), in, expected, s.in.Objectives)
+	verdicts := judge(t.Context(), in, expected, s.in.allObjectives())
 	return verdicts, figuresOf(in, verdicts)
 }
 

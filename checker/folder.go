@@ -22,9 +22,10 @@ const VerdictsFormat = 1
 // Judgement is the part of a scenario that checkers need. It is read from the details in run.json, so that a run can be
 // judged without the catalog.
 type Judgement struct {
-	Bounds     history.Bounds      `json:"bounds,omitzero"`
-	Sometimes  []history.Condition `json:"sometimes,omitempty"`
-	Objectives measure.Objectives  `json:"objectives,omitzero"`
+	Bounds         history.Bounds           `json:"bounds,omitzero"`
+	Sometimes      []history.Condition      `json:"sometimes,omitempty"`
+	Objectives     measure.Objectives       `json:"objectives,omitzero"`
+	ZoneObjectives []measure.ZoneObjectives `json:"zone_objectives,omitempty"`
 }
 
 type verdictsFile struct {
@@ -113,6 +114,7 @@ func NewInput(r run.Run) (Input, map[verdict.Property]verdict.Outcome, error) {
 		}
 	}
 	in.Bounds, in.Sometimes, in.Objectives = judgement.Bounds, judgement.Sometimes, judgement.Objectives
+	in.ZoneObjectives = judgement.ZoneObjectives
 	expected := make(map[verdict.Property]verdict.Outcome, len(r.Expect))
 	for property, outcome := range r.Expect {
 		expected[verdict.Property(property)] = verdict.Outcome(outcome)
@@ -247,6 +249,6 @@ func judgeAndWrite(
 // derive judges and measures a run.
 func derive(ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome) Judged {
 	indexed := in.indexed()
-	verdicts := judge(ctx, indexed, expected, in.Objectives)
+	verdicts := judge(ctx, indexed, expected, in.allObjectives())
 	return Judged{Verdicts: verdicts, Figures: figuresOf(indexed, verdicts)}
 }

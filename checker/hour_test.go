@@ -175,7 +175,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		taken := in.indexed()
-		for _, verdict := range judge(context.Background(), taken, expected, measure.Objectives{}) {
+		for _, verdict := range judge(context.Background(), taken, expected, nil) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
 		require.NotEmpty(b, measure.Measure(taken, nil).Expiries)

@@ -29,10 +29,16 @@ type Input struct {
 	DataLoss history.DataLoss
 	// Sometimes are the conditions that Exercised asks for.
 	Sometimes []history.Condition
-	// Objectives are judged besides the expected properties.
-	Objectives measure.Objectives
+	// Objectives and ZoneObjectives are judged besides the expected properties.
+	Objectives     measure.Objectives
+	ZoneObjectives []measure.ZoneObjectives
 	// Folder is where the input was read. No checker uses it.
 	Folder run.Folder
+}
+
+// allObjectives returns the objectives of the whole cluster, which have no zone, and then those of the zones.
+func (in Input) allObjectives() []measure.ZoneObjectives {
+	return append([]measure.ZoneObjectives{{Limits: in.Objectives}}, in.ZoneObjectives...)
 }
 
 // indexed returns the input as the checkers read it.

@@ -52,11 +52,12 @@ func (g guarantee) Check(ctx context.Context, in Input) verdict.Verdict {
 // one on Asserted. The verdicts on the input's Objectives come last. The known failures of the input's Run set
 // Verdict.Known and Incident.Known.
 func Judge(ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome) []verdict.Verdict {
-	return judge(ctx, in.indexed(), expected, in.Objectives)
+	return judge(ctx, in.indexed(), expected, in.allObjectives())
 }
 
 func judge(
-	ctx context.Context, in history.Input, expected map[verdict.Property]verdict.Outcome, objectives measure.Objectives,
+	ctx context.Context, in history.Input, expected map[verdict.Property]verdict.Outcome,
+	objectives []measure.ZoneObjectives,
 ) []verdict.Verdict {
 	var verdicts, unnamed []verdict.Verdict
 	known := map[verdict.Property]bool{}
@@ -153,12 +154,20 @@ func checkSafely(ctx context.Context, checker guarantee, in history.Input) (v ve
 
 // judgeObjectives returns a verdict for each objective. A met objective holds, and a missed one is violated.
 func judgeObjectives(
-	ctx context.Context, in history.Input, objectives measure.Objectives,
+	ctx context.Context, in history.Input, objectives []measure.ZoneObjectives,
 ) (verdicts []verdict.Verdict) {
 	for _, kind := range measure.ImpactKinds {
-		if limit, set := objectives.Limit(kind.Name); set {
-			check := func(context.Context, history.Input) verdict.Verdict { return kind.Judge(in, limit) }
-			v := checkSafely(ctx, guarantee{kind.Name, check}, in)
+		for _, o := range objectives {
+			limit, isSet := o.Limits.Limit(kind.Name)
+			if !isSet {
+				continue
+			}
+			name := kind.Name
+			if o.Zone != "" {
+				name = name.In(o.Zone)
+			}
+			check := func(context.Context, history.Input) verdict.Verdict { return kind.Judge(in, name, limit) }
+			v := checkSafely(ctx, guarantee{name, check}, in)
 			v = exercise.WithoutBlame(in, exercise.WithoutCredit(in, v))
 			v.Expected = verdict.Holds
 			v.Objective = cmp.Or(v.Objective, &verdict.Objective{Limit: limit, Unit: kind.Unit})

@@ -39,9 +39,23 @@ func addPrecedents(in history.Input, verdicts []verdict.Verdict) {
 			v.Incidents[m].Before = precedents.Of(i)
 		}
 		if v.Objective != nil && v.Outcome == verdict.Violated && len(v.Evidence) > 0 {
-			verdicts[n].Before = precedents.Of(incident.Of(verdict.Late, v.Evidence[0]))
+			verdicts[n].Before = precedentsOfMiss(precedents, v)
 		}
 	}
+}
+
+// precedentsOfMiss returns what preceded the worst case of a missed objective. The faults that came during that case are
+// no precedents, but the run was not calm either.
+func precedentsOfMiss(precedents story.Precedents, v verdict.Verdict) verdict.Before {
+	e := v.Evidence[0]
+	whole := precedents.Of(incident.Of(verdict.Late, e))
+	if measured := v.Objective.Measured; measured != nil && measured.Began > 0 {
+		e.T = measured.Began
+	}
+	before := precedents.Of(incident.Of(verdict.Late, e))
+	before.Faults = whole.Faults
+	before.Calm = whole.Calm && before.Calm
+	return before
 }
 
 // Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one

@@ -37,6 +37,8 @@ type Load struct {
 	// Subscribers each subscribe to one ephemeral service, round-robin, and record every update (see Pushed). Over HTTP
 	// they poll every 10 s and receive UDP pushes in between.
 	Subscribers int `json:"subscribers,omitempty"`
+	// Zones says how many of those clients each zone has. See [Load.Place].
+	Zones []ZoneLoad `json:"zones,omitempty" keyed:"true"`
 	// OperationsPerSecond is the total rate, excluding heartbeats and observers. At 0, ephemeral clients only register
 	// and send heartbeats.
 	OperationsPerSecond float64 `json:"operations_per_second"`

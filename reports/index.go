@@ -58,6 +58,7 @@ type indexPage struct {
 	// Report is the link to the report of the only run, or "".
 	Report    string
 	Omitted   []string
+	Review    *review
 	Studies   []shownStudy
 	Matrix    matrix
 	Failures  []shownFailure
@@ -67,7 +68,7 @@ type indexPage struct {
 
 // OpensWithTables reports whether the scenarios are so few that their tables come first.
 func (p indexPage) OpensWithTables() bool {
-	return len(p.Scenarios) <= maxDescribedRuns && len(p.Studies) == 0
+	return len(p.Scenarios) <= maxDescribedRuns && len(p.Studies) == 0 && p.Review == nil
 }
 
 type indexScenario struct {
@@ -136,7 +137,9 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	}
 	p.Matrix = newMatrix(rows)
 	linkOf := func(r Result) string { return links[r.Folder] }
-	p.Studies, p.Failures = showStudies(results, linkOf), showFailures(failures.List(), linkOf)
+	var others []Result
+	p.Review, others = newReview(results, linkOf)
+	p.Studies, p.Failures = showStudies(others, linkOf), showFailures(failures.List(), linkOf)
 	if len(results) > 1 {
 		p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
 	} else if len(results) == 1 {

@@ -40,7 +40,16 @@ func summary(heading, header string, rows []string, rowNoun string, notes []stri
 // linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	var failed, doubtful, good, passed []string
-	all, end := groups(results), ""
+	addressOf := func(page string) string {
+		return strings.TrimSuffix(linked, "/") + "/" + (&url.URL{Path: page}).EscapedPath()
+	}
+	reviewed, others := newReview(results, func(r Result) string {
+		if page, err := relative(out, r.Folder.Path(run.ReportFile)); err == nil && linked != "" {
+			return addressOf(page)
+		}
+		return ""
+	})
+	all, end := groups(others), ""
 	common := takeCommonNodes(all)
 	for _, g := range all {
 		notable := len(failed) + len(doubtful)
@@ -51,8 +60,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 			}
 			name := fmt.Sprintf("%s, seed %s", cell(g.title()), r.Seed())
 			if linked != "" {
-				path := (&url.URL{Path: page}).EscapedPath()
-				name = fmt.Sprintf("[%s](%s/%s)", name, strings.TrimSuffix(linked, "/"), path)
+				name = fmt.Sprintf("[%s](%s)", name, addressOf(page))
 			} else {
 				name += "<br>" + codeCell(page)
 			}
@@ -94,6 +102,9 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	headline, _ := countRuns(results).headline()
 	text := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
 		slices.Concat(failed, doubtful, good), "run", notes)
+	if reviewed != nil {
+		text = reviewed.markdown() + text
+	}
 	_, err = io.WriteString(w, bounded(text+end, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }

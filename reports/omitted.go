@@ -11,6 +11,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model/run"
+	"muster/model/words"
 )
 
 // readOmitted returns what a run left out: what its system does not allow, and the faults that were skipped.
@@ -22,6 +23,13 @@ func readOmitted(folder run.Folder, verdicts []verdict.Verdict) ([]run.Omission,
 		if fault.Skipped != "" && !slices.Contains(omitted, skipped) {
 			omitted = append(omitted, skipped)
 		}
+	}
+	if late := slices.DeleteFunc(plan.Injections, func(s run.Injection) bool { return s.Late == 0 }); len(late) > 0 {
+		latest := slices.MaxFunc(late, func(a, b run.Injection) int { return cmp.Compare(a.Late, b.Late) })
+		omitted = append(omitted, run.Omission{
+			Kind: run.Changed, Why: "they waited for earlier steps",
+			What: fmt.Sprintf("the time of %s by up to %s", words.Counted(len(late), "step"), words.Tenths(latest.Late)),
+		})
 	}
 	return withRelevantTimers(omitted, verdicts), err
 }

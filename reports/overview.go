@@ -109,7 +109,8 @@ func hasData(b plots.Block) bool { return len(b.Operations)+len(b.WrongLists) > 
 func (s *shownRun) blocks(path account.Path, lanes []plots.Lane) (all []plots.Block) {
 	index := map[string]int{}
 	for _, lane := range lanes {
-		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: s.addresses()[lane.Node]})
+		remark := strings.TrimSpace(s.Run.ZoneOf(lane.Node) + " " + s.addresses()[lane.Node])
+		index[lane.Node], all = len(all), append(all, plots.Block{Lane: lane, Address: remark})
 	}
 	nodes := len(all)
 	all = append(all, plots.Block{Lane: plots.Lane{Node: anyNode}}, plots.Block{Lane: plots.Lane{Node: subscribers}})

@@ -146,6 +146,7 @@ var verdictOrder = slices.Concat(measure.ImpactNames(), checker.Properties)
 
 // placeOf returns the index of a property or objective in verdictOrder. An unknown one sorts last.
 func placeOf(property verdict.Property) int {
+	property, _ = property.Split()
 	if at := slices.Index(verdictOrder, property); at >= 0 {
 		return at
 	}

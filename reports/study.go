@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/stats"
@@ -85,7 +84,7 @@ func newStudy(all []group) (s study) {
 		s.fields = append(s.fields, value.Field)
 	}
 	results := s.results()
-	s.objectives = slices.DeleteFunc(measure.ImpactNames(), func(name verdict.Property) bool {
+	s.objectives = slices.DeleteFunc(group{results: results}.properties(), func(name verdict.Property) bool {
 		return !slices.ContainsFunc(results, func(r Result) bool {
 			v, _ := r.verdict(name)
 			return v.Objective != nil
@@ -298,7 +297,7 @@ func (s study) limit(name verdict.Property) string {
 	text := ""
 	for _, c := range s.combinations {
 		if o := c.overSeeds(name).objective; o != nil {
-			limits[o.Limit], text = true, "limit "+verdict.FormatImpact(o.Limit, o.Unit)
+			limits[o.Limit], text = true, limitText(o)
 		}
 	}
 	if len(limits) > 1 {

@@ -37,16 +37,12 @@ func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err err
 	return answers, err
 }
 
-// objectiveTables returns a table for each scenario that has objectives and several seeds, and says whether these
-// cover the phases.
+// objectiveTables returns a table for each scenario that has objectives and several seeds.
 func objectiveTables(results []Result, colour bool) (tables string) {
 	for _, s := range studies(results) {
 		if len(s.objectives) > 0 && s.severalSeeds() {
 			tables += s.table(colour)
 		}
-	}
-	for _, note := range phaseNotes(results) {
-		tables += words.Paragraph(note)
 	}
 	return tables
 }

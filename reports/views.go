@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"muster/model"
 	"muster/reports/plots"
@@ -82,7 +83,7 @@ func (s *shownRun) views() []plots.NodeViews {
 	}
 	all := make([]plots.NodeViews, len(nodes))
 	for i, node := range nodes {
-		all[i].Node = node
+		all[i].Node = strings.TrimSpace(node + " " + s.Run.ZoneOf(node))
 	}
 	for _, a := range answers {
 		if a.Completed.Phase == model.OK {

@@ -12,7 +12,6 @@ import (
 
 	"muster/checker/facts"
 	"muster/checker/history"
-	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -27,6 +26,8 @@ type open struct {
 	// any is set for every file that is not complete.
 	any                                                                  bool
 	warmUp, stop, lasts, rollCalls, lulls, silences, subscribers, expect bool
+	// deaths is set if clients die during the faults, for the objectives.
+	deaths bool
 	// expectsAs names the built-in scenario of which the file is an edited copy, if the expectations are the same.
 	expectsAs string
 	// clients is set if the file names none, so that applications replace the default ones.
@@ -156,7 +157,7 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	s.open.rollCalls = !given("load.roll_calls") && !s.Load.OnlyScripted()
 	// Objectives count calls, and need exact times.
 	ownPace := given("load.operations_per_second") || given("load.observe_interval")
-	s.open.lulls = !given("load.lulls") && !ownPace && s.Objectives == measure.Objectives{}
+	s.open.lulls = !given("load.lulls") && !ownPace && !s.HasObjectives()
 	*s = s.WithDefaultsFor(nil)
 }
 
@@ -276,18 +277,23 @@ func (r Role) number(prefix string) int {
 
 // fillLoad fills in the load's fields, apart from those of fillTimes. given reports whether the file sets one.
 func (s *Scenario) fillLoad(given func(field string) bool) {
-	l := &s.Load
+	l, zones := &s.Load, max(len(s.Cluster.Zones), 1)
+	o := s.loosestObjectives()
+	s.open.deaths = cmp.Or(o.DeadListed, o.DeadHealthy) != nil && !given("silences") && !s.Applications.Any()
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.Shares() &&
 		l.Variety.Rivals == 0 {
 		ephemeral, persistent := s.namedClients()
-		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, ephemeral, l.Leaving))
-		fill(&l.PersistentClients, given("persistent_clients"), max(4, persistent))
-		fill(&l.Subscribers, given("subscribers"), min(l.EphemeralClients, subscribersOver))
+		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, 4*zones, ephemeral, l.Leaving)+s.neededDeaths())
+		fill(&l.PersistentClients, given("persistent_clients"), max(4, 2*zones, persistent))
+		fill(&l.Subscribers, given("subscribers") || l.InZones().Subscribers > 0, min(l.EphemeralClients, max(subscribersOver, zones)))
 		s.open.subscribers, s.open.clients = !given("subscribers"), true
-		s.open.silences = !given("silences") && l.EphemeralClients > 0
+		s.open.silences = !given("silences") && l.EphemeralClients > 0 && !s.open.deaths
 	}
-	fill(&l.EphemeralServices, given("ephemeral_services"),
-		max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient))
+	services := max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient)
+	fill(&l.EphemeralServices, given("ephemeral_services"), (services+zones-1)/zones*zones) // the same in each zone
+	if s.open.deaths {
+		l.Silences = s.deaths()
+	}
 	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
 	switch {
 	case s.Applications.Any():

@@ -68,7 +68,7 @@ func (s *Scenario) fillTimes(promised func(verdict.Property) bool) {
 
 // fillEnd computes the default silence, stop and length. expires says whether the system expires silent instances.
 func (s *Scenario) fillEnd(expires bool) {
-	l, o, bounds := &s.Load, s.Objectives, s.Bounds.OrDefaults()
+	l, o, bounds := &s.Load, s.loosestObjectives(), s.Bounds.OrDefaults()
 	if s.open.silences {
 		l.Silences = nil
 		silence := model.Silence{Client: max(s.firstOnline(), 1), From: s.recovered()}
@@ -89,7 +89,7 @@ func (s *Scenario) fillEnd(expires bool) {
 	}
 	s.Lasts = max(l.Stop, s.recovered(), s.lastEvent()) + quiet
 	growing := longestLimit(o.DeadListed, o.DeadHealthy, o.LiveMissing, o.LiveUnhealthy, o.ListedTwice, o.ChangeDelay,
-		o.Leaderless)
+		o.UnreachableListed, o.Leaderless)
 	s.Lasts = max(s.Lasts, s.lastEvent()+growing+quiet)
 	for _, silence := range l.Silences {
 		s.Lasts = max(s.Lasts, s.expired(silence))

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/model"
 	"muster/model/run"
@@ -184,8 +185,12 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 			e.progress.Waited += tick
 			continue
 		}
+		late := e.stage.Now() - e.draw(done+1, step) - e.planDelay()
 		if err := e.inject(ctx, done+1, step.Fault); err != nil {
 			return err
+		}
+		if late >= facts.Noticeable && !step.AfterWrite && !e.scenario.IsBuiltIn() {
+			e.plan.Injections[done].Late = late
 		}
 		if err := e.writeState(); err != nil {
 			return err

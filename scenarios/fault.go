@@ -29,6 +29,9 @@ type Fault struct {
 	// For is how long the fault lasts. Only a file may set it: [ReadFile] replaces it by a step that undoes this fault
 	// and no other.
 	For time.Duration `json:"for_ns,omitempty" also:"duration"`
+	// Gap makes the fault hit its targets one at a time, in the order of On. It is the time from the end of each For to
+	// the next target. Only a file may set it.
+	Gap time.Duration `json:"gap_ns,omitempty"`
 	// ID names the fault for a later step. Undoes limits a step such as a heal to the fault with that ID.
 	ID     string `json:"id,omitempty"`
 	Undoes string `json:"undoes,omitempty"`
@@ -134,7 +137,7 @@ func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) 
 			}
 		}
 	}
-	if f.For != 0 {
+	if f.For != 0 || f.Gap != 0 {
 		add("for", fmt.Errorf("%s: only ReadFile turns For into a step; add the step that undoes the fault", f.Kind))
 	}
 	for _, role := range f.roles() {

@@ -47,6 +47,7 @@ func (p Plan) withoutFor() Plan {
 	p = slices.Clone(p)
 	for i := range p {
 		p[i].Fault.For = 0
+		p[i].Fault.Gap = 0
 	}
 	return p
 }
@@ -92,7 +93,7 @@ func (p Plan) expanded() (plan Plan) {
 	for _, m := range p.moments() {
 		step := p[m.step]
 		kind := step.Fault.Kind
-		remedy := Step{At: m.at, Within: step.Within, Fault: Fault{Kind: kind.Remedy()}}
+		remedy := Step{At: m.at, Within: step.Within, Postpones: step.Postpones, Fault: Fault{Kind: kind.Remedy()}}
 		switch {
 		case !m.isEnd:
 			open[remedy.Fault.Kind]++

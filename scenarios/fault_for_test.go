@@ -144,7 +144,8 @@ func TestAStepWithNothingToUndoIsRefused(t *testing.T) {
 	}
 }
 
-// The waits for slow restarts make the later faults late, and the last ones later than the end of the run.
+// If a file allows it, the waits for slow restarts make the later faults late, and the last ones later than the
+// end of the run.
 func TestALateFaultKeepsItsLength(t *testing.T) {
 	var rolling []string
 	for i := range 9 {
@@ -158,7 +159,7 @@ func TestALateFaultKeepsItsLength(t *testing.T) {
 		"plan: [{at: 10s, for: 5s, kind: kill, on: n1}, " +
 			"{at: 17s, within: 4s, after_write: true, for: 6s, kind: pause, on: n2}]",
 	} {
-		s := filled(t, plan)
+		s := filled(t, strings.ReplaceAll(plan, "{at:", "{postpones: true, at:"))
 		s.Cluster.AsNacos = true
 		written := scripted{26 * time.Second, func(s *fakeStage) { s.recorder.roster.WrittenAt = s.now }}
 		_, steps := played(t, s, 1, written)

@@ -25,6 +25,7 @@ var faultKeys = map[string]faultKey{
 	"at":                    {"15s", "the time from the start of the run"},
 	"within":                {"2s", "the longest random delay of the step"},
 	"for":                   {"40s", "how long the fault lasts"},
+	"gap":                   {"20s", "the pause between two targets, which the fault then hits in turn"},
 	"on":                    {"[leader]", ""},
 	"sides":                 {"[[leader], [followers]]", "a list of sides, each a list of roles"},
 	"offset":                {"5s", "how far the clock is set ahead, or back with a minus"},
@@ -62,6 +63,9 @@ func keysOf(kind run.Fault) (usual, further []string) {
 	}
 	if kind.Kind.Remedy() != "" {
 		further = append(further, "for")
+	}
+	if takesGap(kind) {
+		further = append(further, "gap")
 	}
 	for _, parameter := range kind.Optional {
 		further = append(further, string(parameter))
@@ -151,6 +155,10 @@ func kindsLike(kind run.Kind) (kinds []run.Kind) {
 func unknownKind(kind run.Kind) error {
 	if kind == "" {
 		return fmt.Errorf("the fault has no kind; the form is %s", formOf(run.KindKill))
+	}
+	if strings.HasPrefix(string(kind), "rolling") {
+		return fmt.Errorf("unknown kind of fault %q: for a rolling restart, give a fault a gap, as in "+
+			"{kind: terminate, on: [n1, n2, n3], for: 5s, gap: 20s}", kind)
 	}
 	var names, forms []string
 	for _, like := range kindsLike(kind) {

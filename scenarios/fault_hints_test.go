@@ -44,7 +44,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 				"{kind: clock-drift, on: [leader], drift_ppm: 100000}",
 		}},
 		{planOf("15s narrow-link, rate: 1000"), []string{"It is in bytes, not bits: 125000 is 1 Mbit/s"}},
-		{planOf("15s kill, on: n1, rate: 5"), []string{"for; `muster scenarios --faults` describes the other kinds"}},
+		{planOf("15s kill, on: n1, rate: 5"), []string{"gap; `muster scenarios --faults` describes the other kinds"}},
 		{planOf("15s restart, on: [n1], for: 10s"), []string{"{kind: terminate, for: 10s}, which ends with a restart"}},
 		{planOf("15s kill, on: n1") + "load: {reads: stale}",
 			[]string{"write read_modes: [local] for reads that may be stale, or read_modes: [linearizable]"}},

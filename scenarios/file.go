@@ -198,9 +198,12 @@ func (s *Scenario) derive(given func(field string) bool, isComplete bool) []prob
 	if beyond := s.limitProblems(); len(beyond) > 0 {
 		return beyond
 	}
+	if wrong := slices.Concat(s.sumUpZones(given), s.gapProblems()); len(wrong) > 0 {
+		return wrong
+	}
 	if slices.ContainsFunc(s.Plan, func(step Step) bool { return step.Fault.For != 0 }) {
 		s.writtenPlan = s.Plan
-		s.Plan = s.Plan.expanded()
+		s.Plan = s.inTurns().expanded()
 	}
 	if beyond := s.limitProblems(); len(beyond) > 0 || isComplete {
 		return beyond

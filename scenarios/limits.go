@@ -95,6 +95,8 @@ var limits = map[string]Limit{
 	"bounds.retained":               {Most: float64(time.Minute)},
 	"bounds.extra_trips":            {Most: 1e6},
 	"bounds.min_operations":         {Most: 1e9},
+	"load.zones":                    {Most: MaxNodes},
+	"zone_objectives":               {Most: MaxNodes},
 	"objectives.empty_lists":        {Most: 1e9},
 	"objectives.failed_calls":       {Most: 1e9},
 	"objectives.failed_heartbeats":  {Most: 1e9},
@@ -120,7 +122,8 @@ var limits = map[string]Limit{
 // LimitOf returns the limit of the field at a path without indexes and without _ns, such as "plan.fault.bits". t is the
 // field's type.
 func LimitOf(path string, t reflect.Type) Limit {
-	switch limit, listed := limits[path]; {
+	path = strings.Replace(path, "zone_objectives.limits.", "objectives.", 1)
+	switch limit, listed := limits[strings.Replace(path, "load.zones.clients.", "load.", 1)]; {
 	case listed:
 		return limit
 	case t == reflect.TypeFor[time.Duration]():

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"muster/checker/facts"
-	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
@@ -38,7 +37,7 @@ func (s Scenario) OutlastingTimers(timers []run.Timer, restart time.Duration) (_
 	}
 	// Nobody has chosen the length of such a run, or relies on a figure of it.
 	isOfMuster := s.IsBuiltIn() || s.IsReproducer()
-	keepsLength := isOfMuster && !s.hasObjectives()
+	keepsLength := isOfMuster && !s.HasObjectives()
 	isQuiet := keepsLength
 	for _, t := range started {
 		o := run.Omission{Kind: run.MayCome, What: t.String(), Why: s.whyUnseen(t), Due: t.due, OfDefault: isQuiet}
@@ -108,7 +107,7 @@ func (s Scenario) startedTimers(timers []run.Timer, restart time.Duration) []sta
 // leaseTimer returns the lease of muster's clients. It ends if they cannot renew it. Objectives also count the leases
 // that end wrongly, or late because a node has taken them over, which any outage may cause.
 func (s Scenario) leaseTimer() (lease run.Timer) {
-	awaitsItself := s.Applications.Any() && !s.hasObjectives()
+	awaitsItself := s.Applications.Any() && !s.HasObjectives()
 	if !s.Load.Registers(true) || awaitsItself {
 		return lease
 	}
@@ -116,7 +115,7 @@ func (s Scenario) leaseTimer() (lease run.Timer) {
 	if s.Load.Lease > 0 && s.Load.Protocol != model.GRPC {
 		lease.Setting = "load.lease"
 	}
-	if !s.hasObjectives() {
+	if !s.HasObjectives() {
 		lease.StartedBy = run.ClientsCut
 		lease.MinFault = lease.Length
 		lease.FromStart = true
@@ -157,11 +156,9 @@ func (s Scenario) whyUnseen(t startedTimer) string {
 	return why + "; to see that, set " + words.ListOf(edits)
 }
 
-func (s Scenario) hasObjectives() bool { return s.Objectives != measure.Objectives{} }
-
 // objectivesNeedCalls reports whether an objective can be missed only while muster's clients call.
 func (s Scenario) objectivesNeedCalls() bool {
-	o := s.Objectives
+	o := s.loosestObjectives()
 	ofCalls := o.FailedCalls != nil || cmp.Or(o.WriteOutage, o.ReadOutage, o.ChangeDelay) != nil
 	return ofCalls && !s.Applications.Any()
 }

@@ -27,7 +27,7 @@ func (s Scenario) IsReproducer() bool { return !s.open.any && s.Seed != nil }
 // WithPhases returns a scenario with objectives with a ShiftWithin for a system whose longest periodic task has a
 // period, which may be 0. If the seeds cannot move its plan, the omission says why.
 func (s Scenario) WithPhases(period time.Duration) (_ Scenario, omitted []run.Omission) {
-	if !s.hasObjectives() {
+	if !s.HasObjectives() {
 		return s, nil
 	}
 	var why string

@@ -44,7 +44,11 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 		return Resolved{}, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest "+
 			"read; put its settings into Cluster.Settings", s.Name)
 	}
-	s, phase := s.withDrawnPlan(seed).inPhase(seed)
+	lacksDeaths := s.Draw != nil && s.open.deaths
+	if s = s.withDrawnPlan(seed); lacksDeaths {
+		s.Load.Silences = s.deaths()
+	}
+	s, phase := s.inPhase(seed)
 	s.Applications = applications.Hide(s.Applications) // a Go program may have made the scenario
 	details, err := s.JSON()
 	if err != nil {
@@ -99,7 +103,7 @@ func (r Resolved) deploy(folder run.Folder) (Deployment, error) {
 		return Deployment{}, fmt.Errorf("scenario %s: %w", own.Name, err)
 	}
 	return Deployment{
-		Scenario: own.Name, Seed: r.seed, Cluster: own.Cluster, Load: own.Load,
+		Scenario: own.Name, Seed: r.seed, Cluster: own.Cluster, Load: own.loadWithZones(),
 		Faults: own.Plan.Kinds(), Lasts: own.Lasts, Folder: folder, Applications: revealed,
 	}, nil
 }

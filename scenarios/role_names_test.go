@@ -76,7 +76,7 @@ func TestWrongNamesGetAHint(t *testing.T) {
 		{"plan: [{duration: 1m}]", "the fault has no kind"},
 		{planOf("15s kill, length: 1m"), "did you mean for?"},
 		{planOf("15s kill, nodes: [n1]"), "did you mean on?"},
-		{planOf("15s kill, correlation: 1"), "kill takes only kind, on and for"},
+		{planOf("15s kill, correlation: 1"), "kill takes only kind, on, for and gap"},
 		{"replicas: 5", `named "nodes", and it belongs under cluster`},
 		{"load: {}\nexpect: {split-brain: holds}", "did you mean one-leader?"},
 	} {

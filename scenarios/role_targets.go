@@ -63,7 +63,7 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 	}
 	injection.Undone = c.undone(injection)
 	if injection.Undoes != "" {
-		text = describe(injection, named.words) + " (only " + injection.Undoes + ")"
+		text = describe(injection, named.words, c.all...) + " (only " + injection.Undoes + ")"
 		c.keepOthers(&injection)
 	}
 	if fault.Kind.IsOperation() {
@@ -76,7 +76,7 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 			injection.Down = append(injection.Down, machine)
 		}
 	}
-	return injection, cmp.Or(text, describe(injection, named.words)), nil
+	return injection, cmp.Or(text, describe(injection, named.words, c.all...)), nil
 }
 
 // revertedBy returns the faults in force that a step undoes on its machines.

@@ -29,6 +29,8 @@ type roster struct {
 	beside map[string]string
 	// zones holds the nodes of each of the cluster's zones, by its role. Clones share it.
 	zones map[Role][]string
+	// all holds the machines of the run.
+	all []run.Machine
 	rosterState
 }
 
@@ -79,6 +81,7 @@ func (c *roster) clone(seeding seeding) *roster {
 
 // machines records the machines of the run.
 func (c *roster) machines(machines []run.Machine) {
+	c.all = machines
 	c.zones, c.applications = map[Role][]string{}, map[string][]string{}
 	for _, machine := range machines {
 		switch machine.Role {

@@ -67,6 +67,8 @@ type Scenario struct {
 	Ignore []verdict.Property `json:"ignore,omitempty"`
 	// Objectives are limits on what clients experience. A run that exceeds one fails.
 	Objectives measure.Objectives `json:"objectives,omitzero" example:"{write_outage: 5s}"`
+	// ZoneObjectives are further limits, each on what one zone experiences.
+	ZoneObjectives []measure.ZoneObjectives `json:"zone_objectives,omitempty" keyed:"true"`
 	// Bounds are the checkers' limits. Zero values mean the defaults.
 	Bounds history.Bounds `json:"bounds,omitzero"`
 	// Sometimes lists conditions that must occur at least once, or the run has tested too little.
@@ -287,8 +289,8 @@ type Step struct {
 	Within time.Duration `json:"within_ns,omitempty"`
 	// AfterWrite replaces the random delay with a wait for a write; see [AfterWrite].
 	AfterWrite bool `json:"after_write,omitempty"`
-	// Postpones makes all later steps as late as this one is, for example after a wait for slow restarts. Reading sets
-	// it for Fault.For.
+	// Postpones makes all later steps as late as this one is. Only a restart that has it makes them wait for a slow
+	// start. Reading sets it for Fault.For.
 	Postpones bool `json:"postpones,omitempty"`
 	// Episode is a label that stored scenarios may have. It has no effect.
 	Episode string `json:"episode,omitempty"`
@@ -461,12 +463,8 @@ func (s Scenario) problems() []problem {
 				spelling.Hint(property, checker.Properties))
 		}
 	}
-	for _, objective := range membersOf(reflect.ValueOf(s.Objectives)) {
-		if key, limit := strings.Trim(objective.key, `"`), objective.value.Elem(); limit.Int() < 0 {
-			complain("objectives."+key, "%s must be 0 or more, got %v", key, limit)
-		}
-	}
-	if len(s.Expect) == 0 && s.Objectives == (measure.Objectives{}) {
+	wrong = append(wrong, s.objectiveProblems()...)
+	if len(s.Expect) == 0 && !s.HasObjectives() {
 		complain("expect", "expect is empty; name at least one property and its outcome, or set objectives")
 	}
 	for _, property := range slices.Sorted(maps.Keys(s.Expect)) {

@@ -15,7 +15,8 @@ import (
 const NacosRestarts = 45 * time.Second
 
 // awaitRestarts completes the injection that ends the last fault of a cluster that behaves as Nacos. As with real Nacos
-// on the live stage, that fault is over only when all nodes serve again, and later steps wait for that.
+// on the live stage, that fault is over only when all nodes serve again. The next step waits for that only if this one
+// has Step.Postpones.
 func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, undone []int) error {
 	if !e.scenario.Cluster.AsNacos || !record.Kind.Ends() || record.Kind.IsOperation() {
 		return nil
@@ -31,7 +32,9 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 			ready = cmp.Or(s.Began, s.At) + facts.NacosRestart
 		}
 	}
-	if ready <= record.At {
+	steps := e.scenario.Plan[len(e.plan.Injections):]
+	delaysNext := len(steps) > 1 && steps[1].At+max(e.planDelay(), e.lateness()) < ready
+	if ready <= record.At || delaysNext && !steps[0].Postpones {
 		return nil
 	}
 	err := e.advance(ctx, ready)

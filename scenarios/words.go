@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"muster/model/run"
 )
 
 // roleWord returns a role's label in a fault's description, or "" if it adds nothing.
@@ -24,8 +26,9 @@ func roleWord(role Role) string {
 	return ""
 }
 
-// describe fills in the template of a fault's kind: "isolate n2 (leader)". words maps machines to role labels.
-func describe(injection Injection, words map[string]string) string {
+// describe fills in the template of a fault's kind: "isolate n2 (leader)". words maps machines to role labels. The
+// zones among all machines stand for their nodes and clients on a side.
+func describe(injection Injection, words map[string]string, all ...run.Machine) string {
 	list := func(machines []string) string {
 		var texts []string
 		for _, machine := range machines {
@@ -38,7 +41,7 @@ func describe(injection Injection, words map[string]string) string {
 	}
 	var sides []string
 	for _, side := range injection.Sides {
-		sides = append(sides, list(side))
+		sides = append(sides, list(run.ByZones(all, side)))
 	}
 	from, to := "", ""
 	if len(sides) > 1 {

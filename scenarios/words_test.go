@@ -21,8 +21,8 @@ import (
 )
 
 var (
-	// jargon matches the words that readers did not understand. Fields, clients and services keep their names.
-	jargon = regexp.MustCompile(`(?i).{0,40}\b(roll calls?|phases?|standings?|episodes?|excus\w+|not judged|` +
+	// jargon matches the words that readers did not understand. Fields keep their names.
+	jargon = regexp.MustCompile(`(?i).{0,40}\b(roll[ -]calls?|phases?|standings?|episodes?|excus\w+|not judged|` +
 		`only in part|muster lost|showed a later one)\b[^"=].{0,40}`)
 	markup = regexp.MustCompile(`(?s)<script.*?</script>|<style.*?</style>|<[^>]*>`)
 	// unclearProperties have names that are no ordinary words in a report.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/model"
 	"muster/model/run"
 	"muster/model/spelling"
 )
@@ -102,6 +103,48 @@ func (d Deployment) Distances(machines []run.Machine) (all []Distance) {
 	return all
 }
 
+// loadWithZones returns the load with an element of Zones for each of the cluster's zones, with its members.
+func (s Scenario) loadWithZones() model.Load {
+	l := s.Load
+	l.Zones = nil
+	for _, zone := range s.Cluster.Zones {
+		own := model.ZoneLoad{Name: zone.Name}
+		if at := slices.IndexFunc(s.Load.Zones, func(z model.ZoneLoad) bool { return z.Name == zone.Name }); at >= 0 {
+			own.Clients = s.Load.Zones[at].Clients
+		}
+		for _, number := range zone.Nodes {
+			if 1 <= number && number <= s.Cluster.Nodes {
+				own.Nodes = append(own.Nodes, number-1)
+			}
+		}
+		l.Zones = append(l.Zones, own)
+	}
+	return l
+}
+
+// sumUpZones gives the load the sums of its zones' clients. It returns the fields that the file sets to other values.
+func (s *Scenario) sumUpZones(given func(field string) bool) (wrong []problem) {
+	l, sums := &s.Load, s.Load.InZones()
+	for _, kind := range []struct {
+		key   string
+		total *int
+		sum   int
+	}{
+		{"ephemeral_clients", &l.EphemeralClients, sums.Ephemeral},
+		{"persistent_clients", &l.PersistentClients, sums.Persistent}, {"subscribers", &l.Subscribers, sums.Subscribers},
+	} {
+		switch {
+		case kind.sum <= 0:
+		case !given("load." + kind.key):
+			*kind.total = kind.sum
+		case *kind.total != kind.sum && !s.IsReproducer():
+			wrong = append(wrong, problem{"load." + kind.key, fmt.Errorf(
+				"%s is %d, but load.zones has %d of them; remove this field", kind.key, *kind.total, kind.sum)})
+		}
+	}
+	return wrong
+}
+
 // lastInZones returns the highest number of a node in a zone, or 0.
 func (c Cluster) lastInZones() (last int) {
 	for _, zone := range c.Zones {
@@ -190,6 +233,22 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 		linked[pair] = true
 		known(field+".between", pair[0])
 		known(field+".between", pair[1])
+	}
+	once := func(field, name string, earlier map[string]bool) {
+		if known(field, name); earlier[name] {
+			complain(field, "the zone %s is given twice", name)
+		}
+		earlier[name] = true
+	}
+	loaded, limited := map[string]bool{}, map[string]bool{}
+	for i, zone := range s.Load.Zones {
+		field, n := fmt.Sprintf("load.zones[%d]", i), zone.Clients
+		if once(field, zone.Name, loaded); min(n.Ephemeral, n.Persistent, n.Subscribers) < 0 {
+			complain(field, "the numbers of clients must be 0 or more")
+		}
+	}
+	for i, zone := range s.ZoneObjectives {
+		once(fmt.Sprintf("zone_objectives[%d]", i), zone.Zone, limited)
 	}
 	for i, step := range s.Plan {
 		field := fmt.Sprintf("plan[%d].fault", i)

@@ -17,6 +17,8 @@ type Harm struct {
 	Kind string `json:"kind"`
 	// Place names the nodes, subscribers or consumers at which it was seen. The unknown node is "".
 	Place []string `json:"place"`
+	// Zones is Place with the names of zones for their nodes. It is nil if Place has no whole zone.
+	Zones []string `json:"zones,omitempty"`
 	// AtAllNodes is set if Place has every member, and AtSubscribers if it has muster's subscribers.
 	AtAllNodes    bool `json:"at_all_nodes,omitempty"`
 	AtSubscribers bool `json:"at_subscribers,omitempty"`

@@ -87,15 +87,22 @@ type Lists struct {
 	// Outdated are the periods in which lists failed to show one write of a persistent instance, or of an ephemeral
 	// instance's values.
 	Outdated []Lapse
-	// Deaths and Deregistrations count those of the ephemeral instances that lists could show, and ServersDown the
+	// Deaths and Deregistrations are those of the ephemeral instances that lists could show. ServersDown counts the
 	// outages of the servers of persistent ones.
-	Deaths, Deregistrations, ServersDown int
+	Deaths                       []Death
+	Deregistrations, ServersDown int
 	// Live holds the periods in which each ephemeral instance must be listed, sorted and disjoint.
 	Live map[InstanceID][]Span
 	// Owners maps each ephemeral instance to the client that first registered it.
 	Owners map[InstanceID]string
 	// Held are the lists of ephemeral instances of each service, by holder and in the order of their answers.
 	Held map[model.Service]map[string][]*View
+}
+
+// Death is the death of a client that had an instance.
+type Death struct {
+	Client string
+	At     time.Duration
 }
 
 // LiveDuring counts the ephemeral instances of listed services that were live at some time in a period.

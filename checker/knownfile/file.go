@@ -91,7 +91,7 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	}
 	for n, name := range f.Properties {
 		switch at, property := fmt.Sprintf("%sproperties[%d]", entry, n), verdict.Property(name); {
-		case slices.Contains(measure.ImpactNames(), property):
+		case measure.ImpactMeaning(property) != "":
 			d.Errorf(at, "%s is an objective; to accept more, raise its limit in the scenario", name)
 		case !slices.Contains(checker.Properties, property):
 			d.Errorf(at, "unknown property %q; %s", name, spelling.Hint(property, checker.Properties))

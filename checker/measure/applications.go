@@ -234,7 +234,10 @@ func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
 			bounded := a.lifeOf(own, in.End(), in.Bounds.Sync, in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
 			// beyond its lease, a dead provider lingers
 			bounded.GonePeriods, bounded.DeadPeriods = bounded.DeadPeriods, nil
-			all.Owners[id], all.Live[id], all.Deaths = provider, bounded.LivePeriods, all.Deaths+len(exact.DeadPeriods)
+			all.Owners[id], all.Live[id] = provider, bounded.LivePeriods
+			for _, dead := range exact.DeadPeriods {
+				all.Deaths = append(all.Deaths, facts.Death{Client: provider, At: dead.From})
+			}
 			for _, h := range holders {
 				h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))
 				h.addDeadHealthy(all, id, exact.DeadPeriods, exact.DeadPeriods)

@@ -64,7 +64,8 @@ type Figures struct {
 	Paths *account.Table `json:"paths,omitempty"`
 	// Account holds the harms, the outages, and what was not checked or not observed.
 	Account *account.Account `json:"account,omitempty"`
-	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames.
+	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Those of each
+	// zone follow.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
 }
 
@@ -183,7 +184,7 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 	if elections := history.LeaderEvents(in.Events); len(elections) > 0 {
 		figures.FirstElection = unlessZero(elections[0].T)
 	}
-	all := callsByKind(in, facts.Kinds)
+	all := callsByKind(in, new(verdict.Impact), facts.Kinds)
 	for _, kind := range facts.Kinds {
 		if len(all[kind]) > 0 {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind], outages))

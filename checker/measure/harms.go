@@ -9,6 +9,7 @@ import (
 	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/verdict"
+	"muster/model/run"
 	"muster/model/words"
 )
 
@@ -48,6 +49,9 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 		isMissed := func(node string) bool { return !slices.Contains(p.Place, node) }
 		members := membersDuring(t.in, facts.Span{From: p.From, To: max(p.To, p.From+1)})
 		p.AtAllNodes = len(members) > 1 && !slices.ContainsFunc(members, isMissed)
+		if named := run.ByZones(t.in.Run.Machines, p.Place); !slices.Equal(named, p.Place) {
+			p.Zones = named
+		}
 		p.Count += len(p.instances)
 		if p.Kind == account.Failed {
 			p.Length = p.To - p.From

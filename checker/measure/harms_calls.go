@@ -28,7 +28,7 @@ func (t *tabulator) callParts(table *account.Table, verdicts []verdict.Verdict) 
 		}
 	}
 	for _, row := range account.Rows {
-		byNode, nodes := facts.Grouped(t.calls[row], history.NodeOf, strings.Compare)
+		byNode, nodes := facts.Grouped(countedIn(t.in.Whole()).byRow[row], history.NodeOf, strings.Compare)
 		for _, node := range nodes {
 			for _, sort := range callSorts {
 				belongs := func(o *model.Operation) bool {
@@ -103,7 +103,7 @@ func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table
 		InTable: true, ToTheEnd: kind != account.Slow && o.IsOngoing && t.in.End()-o.To < facts.LongOutage,
 	}
 	for _, call := range o.Troubled {
-		h.InTable = h.InTable && showsCall(table, kind, o, call)
+		h.InTable = h.InTable && t.showsCall(table, kind, o, call)
 		isOfKind := account.Succeeded(call) == (kind == account.Slow)
 		if isOfKind && !account.IsWitness(call) {
 			h.Count++
@@ -126,8 +126,8 @@ func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table
 }
 
 // showsCall reports whether a cell of the table shows a call of some harm.
-func showsCall(table *account.Table, kind string, o account.Outage, call *model.Operation) bool {
-	node := history.NodeOf(call)
+func (t *tabulator) showsCall(table *account.Table, kind string, o account.Outage, call *model.Operation) bool {
+	node := t.places.sideOf(call)
 	for _, c := range table.Columns() {
 		wasOpen := kind == account.Stopped && c.From <= call.Completed.T // an outage has the calls that its fault met
 		isInside := (wasOpen || c.From <= call.Invoked.T) && call.Invoked.T < c.To

@@ -9,6 +9,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
 	"muster/checker/verdict"
+	"muster/model/run"
 )
 
 // impactKind defines one impact.
@@ -34,6 +35,9 @@ var ImpactKinds = []impactKind{
 	{"dead_healthy", verdict.UnitTime,
 		"the longest time for which a dead or deregistered instance was listed as healthy, so " +
 			"that consumers could call it", deadHealthy},
+	{"unreachable_listed", verdict.UnitTime,
+		"the longest time for which a node or subscriber listed a live instance as healthy, while a cut separated " +
+			"it from the subscriber, or from the clients beside the node", unreachableListed},
 	{"live_missing", verdict.UnitTime,
 		"the longest time for which a node or subscriber lacked a live ephemeral instance",
 		liveWith(facts.FlawMissing, "lacked the live instance")},
@@ -48,14 +52,16 @@ var ImpactKinds = []impactKind{
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
 	{"write_outage", verdict.UnitTime,
-		"the longest time in which clients tried to write on one path, and none succeeded",
+		"the longest time in which the clients on one side tried to write on one path, and none succeeded",
 		ofOwnClients(outageOf("write", writeKinds...))},
 	{"read_outage", verdict.UnitTime,
-		"the longest time in which clients tried to read on one path, and none succeeded",
+		"the longest time in which the clients on one side tried to read on one path, and none succeeded",
 		ofOwnClients(outageOf("read", facts.Reads...))},
-	{"write_latency", verdict.UnitTime, "the 99th percentile of the latency of successful writes, for the slowest kind",
+	{"write_latency", verdict.UnitTime,
+		"the 99th percentile of the latency of successful writes, for the slowest kind and side",
 		ofOwnClients(slowestOf("write", writeKinds...))},
-	{"read_latency", verdict.UnitTime, "the 99th percentile of the latency of successful reads, for the slowest kind",
+	{"read_latency", verdict.UnitTime,
+		"the 99th percentile of the latency of successful reads, for the slowest kind and side",
 		ofOwnClients(slowestOf("read", facts.Reads...))},
 	{"failed_calls", verdict.UnitCount,
 		"the number of the clients' calls that failed or timed out, with heartbeats and " +
@@ -74,6 +80,19 @@ var ImpactKinds = []impactKind{
 	{"leaderless", verdict.UnitTime, "the longest time from the loss of a leader to the next election", longestVacancy},
 }
 
+// evidence holds what an impact needs besides a value, for its objective to be met.
+var evidence = map[verdict.Property]evidenceFunc{
+	"dead_listed": deathsInEachFault, "dead_healthy": deathsInEachFault, "empty_lists": receiversInEachZone,
+	"write_outage": callersInEachZone(writeKinds...), "write_latency": callersInEachZone(writeKinds...),
+	"read_outage": callersInEachZone(facts.Reads...), "read_latency": callersInEachZone(facts.Reads...),
+	"failed_calls": callersInEachZone(facts.Kinds...), "failed_heartbeats": callersInEachZone(facts.Heartbeat),
+}
+
+// OfWholeCluster are the impacts that no zone has on its own.
+var OfWholeCluster = []verdict.Property{
+	"request_outage", "request_latency", "clients_at_node", "elections", "leaderless",
+}
+
 // ImpactNames returns the names of all impacts, in the order in which reports show them.
 func ImpactNames() (names []verdict.Property) {
 	for _, kind := range ImpactKinds {
@@ -84,15 +103,20 @@ func ImpactNames() (names []verdict.Property) {
 
 // ImpactMeaning says in a noun phrase what an impact measures. It returns "" for an unknown name.
 func ImpactMeaning(name verdict.Property) string {
-	if at := slices.Index(ImpactNames(), name); at >= 0 {
+	figure, zone := name.Split()
+	switch at := slices.Index(ImpactNames(), figure); {
+	case at < 0:
+		return ""
+	case zone != "":
+		return "in " + zone + ", " + ImpactKinds[at].meaning
+	default:
 		return ImpactKinds[at].meaning
 	}
-	return ""
 }
 
-// of measures the impact in a run with its roll calls.
-func (k impactKind) of(whole history.Input) (verdict.Impact, conclude.Doubt) {
-	impact := verdict.Impact{Name: k.Name, Unit: k.Unit}
+// of measures the impact in a run with its roll calls. name is the kind's own, or that for one zone.
+func (k impactKind) of(whole history.Input, name verdict.Property) (verdict.Impact, conclude.Doubt) {
+	impact := verdict.Impact{Name: name, Unit: k.Unit}
 	why := k.measure(whole.Measured(), &impact)
 	_, isUnobserved := k.unobserved(whole)
 	impact.AtLeast = impact.AtLeast || isUnobserved
@@ -104,7 +128,8 @@ var ofOutages = []verdict.Property{"write_outage", "read_outage"}
 
 // ofLists are the impacts that a node's lists show.
 var ofLists = []verdict.Property{
-	"dead_listed", "dead_healthy", "live_missing", "live_unhealthy", "listed_twice", "empty_lists", "change_delay",
+	"dead_listed", "dead_healthy", "unreachable_listed", "live_missing", "live_unhealthy", "listed_twice",
+	"empty_lists", "change_delay",
 }
 
 // unobserved returns the longest time in which the impact could have occurred unseen.
@@ -119,19 +144,34 @@ func (k impactKind) unobserved(whole history.Input) (longest account.Unobserved,
 // impactsOf returns the impacts that a run shows. outages have their standings.
 func impactsOf(whole history.Input, outages []account.Outage) (all []verdict.Impact) {
 	isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool { return o.NeverRecovered })
-	for _, kind := range ImpactKinds {
-		if impact, why := kind.of(whole); !why.Exists() {
+	add := func(kind impactKind, name verdict.Property) {
+		if impact, why := kind.of(whole, name); !why.Exists() {
 			isExcused := !isStuck && slices.Contains(ofOutages, kind.Name) // by a known failure
 			impact.NeverRecovered = impact.NeverRecovered && !isExcused
 			all = append(all, impact)
 		}
 	}
+	for _, kind := range ImpactKinds {
+		add(kind, kind.Name)
+	}
+	for _, zone := range run.Zones(whole.Run.Machines) {
+		for _, kind := range ImpactKinds {
+			if !slices.Contains(OfWholeCluster, kind.Name) && !whole.HasApplications() {
+				add(kind, kind.Name.In(zone))
+			}
+		}
+	}
 	return all
 }
 
-// raise takes a time as the value if it is the longest so far.
-func raise(i *verdict.Impact, length time.Duration, worst func() verdict.Evidence) {
-	if ms := milliseconds(length); ms > i.Value {
-		i.Value, i.Worst = ms, new(worst())
+// raise takes a time as the value if it is the longest so far, and reports whether it is.
+func raise(i *verdict.Impact, length time.Duration, worst func() verdict.Evidence) bool {
+	ms := milliseconds(length)
+	if ms <= i.Value {
+		return false
 	}
+	i.Value = ms
+	i.Worst = new(worst())
+	i.Began = i.Worst.T
+	return true
 }

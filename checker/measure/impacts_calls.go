@@ -20,12 +20,12 @@ import (
 
 // This file measures the impacts that the clients' calls show.
 
-// callsByKind returns the clients' calls of some kinds, by kind.
-func callsByKind(in history.Input, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
-	of := map[facts.Kind][]*model.Operation{}
+// callsByKind returns the clients' calls of some kinds that count for an impact, by kind.
+func callsByKind(in history.Input, i *verdict.Impact, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
+	of, p := map[facts.Kind][]*model.Operation{}, placesOf(in)
 	for _, o := range finished(in, in.Operations()) {
 		kind, ok := in.Design().KindOf(&o.Invoked)
-		if ok && slices.Contains(kinds, kind) {
+		if ok && slices.Contains(kinds, kind) && p.counts(o.Invoked.Client, i) {
 			of[kind] = append(of[kind], o)
 		}
 	}
@@ -41,75 +41,94 @@ func noCalls(noun string) conclude.Doubt {
 		advice)
 }
 
-// outageOf measures the longest outage of the cluster in the rows of some kinds of calls.
+// outageOf measures the longest outage in the rows of some kinds of calls, for the clients on each side.
 func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		design := in.Design()
+		design, p := in.Design(), placesOf(in)
 		isMeant := func(row account.Row) bool {
 			return slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row })
 		}
-		ofClients := selected(countedIn(in.Whole()).all, func(o *model.Operation) bool {
+		calls := countedIn(in.Whole())
+		ofClients := selected(calls.all, func(o *model.Operation) bool {
 			row, hasRow := design.RowOf(&o.Invoked)
-			return hasRow && isMeant(row) && o.Invoked.Call != model.Observe && !ofRollCall(o)
+			return hasRow && isMeant(row) && !isPoll(o) && !ofRollCall(o) && p.counts(o.Invoked.Client, i)
 		})
 		if len(ofClients) == 0 {
 			return noCalls(noun)
 		}
-		outages := outagesWhere(in.Whole(), func(o account.Outage) bool { return ofCluster(o) && isMeant(o.Row) })
-		for _, o := range outages {
-			hasNoEnd := o.IsOngoing || o.EndsUnseen
-			mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
-			i.AtLeast = i.AtLeast || mayBeLonger
-			raise(i, o.Length(), func() verdict.Evidence { return outageEvidence(o) })
+		finder := newOutageFinder(in.Whole())
+		for _, row := range slices.DeleteFunc(slices.Clone(account.Rows), func(r account.Row) bool { return !isMeant(r) }) {
+			for _, side := range p.bySide(calls.byRow[row], i) {
+				for _, o := range finder.inCluster(row, side) {
+					raiseToOutage(i, o, p)
+				}
+			}
 		}
-		// An outage that never ended is the worst case, even if an earlier one was longer.
-		if at := slices.IndexFunc(outages, func(o account.Outage) bool { return o.NeverRecovered }); at >= 0 {
-			i.NeverRecovered = true
-			i.Worst = new(outageEvidence(outages[at]))
-		}
+		// An outage shows only if somebody calls. One side makes fewer calls, so it has the whole fault for that.
 		faults, _ := facts.FaultsByEffect(in.Plan)
-		for _, fault := range faults { // an outage shows only if somebody calls
+		sides := p.bySide(ofClients, i)
+		for _, fault := range faults {
 			soon := facts.Span{From: fault.At, To: fault.At + facts.LongOutage}
-			isUnmet := facts.HitsNode(in.Run, fault) && len(facts.InvokedDuring(ofClients, soon)) == 0
-			i.AtLeast = i.AtLeast || isUnmet
+			during := facts.Span{From: fault.At, To: max(soon.To+facts.LongOutage, fault.Until)}
+			isIdle := func(side []*model.Operation) bool { return len(facts.InvokedDuring(side, during)) == 0 }
+			isUnmet := len(facts.InvokedDuring(ofClients, soon)) == 0 || slices.ContainsFunc(sides, isIdle)
+			i.AtLeast = i.AtLeast || isUnmet && facts.HitsNode(in.Run, fault)
 		}
 		return conclude.Doubt{}
 	}
 }
 
-func outageEvidence(o account.Outage) verdict.Evidence {
-	noun := strings.TrimSuffix(o.Title(), "s") // as in the table
+// raiseToOutage raises an impact to an outage of one side. One that never ended is the worst case, even if another was
+// longer.
+func raiseToOutage(i *verdict.Impact, o account.Outage, p *places) {
+	hasNoEnd := o.IsOngoing || o.EndsUnseen
+	mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
+	i.AtLeast = i.AtLeast || mayBeLonger
+	length := milliseconds(o.Length())
+	isWorst := !i.NeverRecovered && (o.NeverRecovered || length > i.Value)
+	i.Value = max(i.Value, length)
+	if !isWorst {
+		return
+	}
+	noun := nounOf(o.Row)
 	if o.IsPartial {
 		noun += " of the load"
 	}
+	noun = strings.TrimSpace(noun + " " + p.clientsOf(o.Troubled))
 	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
 	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {
 		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)
 	}
-	return verdict.Evidence{T: o.From, Text: text}
+	i.NeverRecovered = o.NeverRecovered
+	i.Worst = &verdict.Evidence{T: o.From, Text: text}
+	i.Began = o.From
 }
+
+// nounOf names one call of a row as the table does: "Raft write".
+func nounOf(row account.Row) string { return strings.TrimSuffix(row.Title(), "s") }
 
 func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
 // slowestOf measures the highest 99th percentile of some kinds of calls.
 func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, kinds), noCalls(noun)
+		series, why := callsByKind(in, i, kinds), noCalls(noun)
+		p := placesOf(in)
+		took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
 		for _, kind := range kinds {
-			calls := slices.DeleteFunc(series[kind], func(o *model.Operation) bool {
-				return o.Completed.Phase != model.OK
-			})
-			if len(calls) == 0 {
-				continue
+			succeeded := selected(series[kind], func(o *model.Operation) bool { return o.Completed.Phase == model.OK })
+			for _, calls := range p.bySide(succeeded, i) {
+				slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
+				o := facts.Percentile(calls, 99)
+				isWorst := raise(i, took(o), func() verdict.Evidence {
+					return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
+						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
+				})
+				if isWorst {
+					i.Began = o.Completed.T
+				}
+				why = conclude.Doubt{}
 			}
-			took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
-			slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
-			o := facts.Percentile(calls, 99)
-			raise(i, took(o), func() verdict.Evidence {
-				return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
-					kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
-			})
-			why = conclude.Doubt{}
 		}
 		return why
 	}
@@ -125,7 +144,7 @@ func callEvidence(o *model.Operation, format string, arguments ...any) verdict.E
 // failuresOf counts the calls of some kinds that did not succeed.
 func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, kinds), noCalls(noun)
+		series, why := callsByKind(in, i, kinds), noCalls(noun)
 		for _, kind := range kinds {
 			for _, o := range series[kind] {
 				why = (conclude.Doubt{})
@@ -136,6 +155,7 @@ func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
 				if i.Worst == nil || o.Invoked.T < i.Worst.T {
 					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
 						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
+					i.Began = o.Completed.T
 				}
 			}
 		}

@@ -9,7 +9,9 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/reach"
 	"muster/checker/verdict"
+	"muster/model/run"
 	"muster/model/words"
 )
 
@@ -23,7 +25,11 @@ const usualDelay = 5 * time.Second
 func unusual(l facts.Lapse) bool { return l.Lists[len(l.Lists)-1].Asked >= l.Since+usualDelay }
 
 // raiseTo raises an impact to a lapse that counts from a moment. did says what the holder did with the instance.
-func raiseTo(i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
+func raiseTo(in history.Input, i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
+	p := placesOf(in)
+	if !p.counts(l.Holder, i) {
+		return
+	}
 	counts := unusual(l) || l.Flaw == facts.FlawDead
 	stillGrowing := l.ToTheEnd && counts
 	i.AtLeast = i.AtLeast || stillGrowing
@@ -34,8 +40,11 @@ func raiseTo(i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
 	if isApplication := l.ID.Key.String() == l.ID.Key.IP; l.Lists[0].Pushed() && !isApplication {
 		name = "subscriber " + l.Holder
 	}
+	if zone := p.zoneOf(l.Holder); zone != "" {
+		name += " in " + zone
+	}
 	*side = larger(*side, new(milliseconds(l.Span.To-from)))
-	raise(i, l.Span.To-from, func() verdict.Evidence {
+	isWorst := raise(i, l.Span.To-from, func() verdict.Evidence {
 		last, until := l.Lists[len(l.Lists)-1], words.Tenths(l.Span.To)
 		if l.ToTheEnd {
 			until = "the end"
@@ -44,15 +53,47 @@ func raiseTo(i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
 		e.Text = fmt.Sprintf("%s %s %s from %s until %s", name, did, l.ID.Key, words.Tenths(from), until)
 		return e
 	})
+	if isWorst {
+		i.Began = from
+		i.Timer = timerOf(in, l)
+	}
+}
+
+// timerOf returns the timer with which a lapse began or ended, if a node has logged one. An event that names no
+// instance must be the holder's own, unless that is a subscriber.
+func timerOf(in history.Input, l facts.Lapse) (found *verdict.Timer) {
+	type key struct{}
+	timers := history.Cached(in, key{}, func(in history.Input) []run.NodeEvent {
+		return slices.DeleteFunc(slices.Clone(in.Events), func(e run.NodeEvent) bool {
+			return e.Text(run.TimerAttribute) == ""
+		})
+	})
+	// A timer removes instances, so it begins the absence of one, and ends the other flaws.
+	seen := l.Span.To
+	if l.Flaw.HidesLive() {
+		seen = l.Span.From
+	}
+	before := facts.Span{From: seen - reach.Of(in).Load.ObserveInterval - 2*facts.Noticeable, To: seen}
+	for _, e := range timers {
+		instance := e.Text("instance")
+		isOfInstance := instance == l.ID.Key.String()
+		isThere := instance == "" && (e.Machine == l.Holder || l.Lists[0].Pushed())
+		if before.Holds(e.T) && (isOfInstance || isThere) {
+			found = &verdict.Timer{T: e.T, Node: e.Machine, Message: e.Name, Setting: e.Text(run.TimerAttribute)}
+		}
+	}
+	return found
 }
 
 // inLists sets the values at nodes and at subscribers to 0 if the run has such lists of ephemeral instances.
 func inLists(i *verdict.Impact, in history.Input) conclude.Doubt {
 	for _, holders := range Followed(in).Held {
-		for _, lists := range holders {
-			if lists[0].Pushed() {
+		for holder, lists := range holders {
+			switch {
+			case !placesOf(in).counts(holder, i):
+			case lists[0].Pushed():
 				i.AtSubscribers = new(0.0)
-			} else {
+			default:
 				i.AtNodes = new(0.0)
 			}
 		}
@@ -79,7 +120,7 @@ func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
 	if why := inLists(i, in); why.Exists() {
 		return why
 	}
-	if lists := Followed(in); lists.Deaths+lists.Deregistrations == 0 {
+	if lists := Followed(in); len(lists.Deaths)+lists.Deregistrations == 0 {
 		return nobodyDied(in)
 	}
 	type end struct {
@@ -91,9 +132,9 @@ func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
 		switch place := (conclude.InstanceAtNode{ID: l.ID, Node: l.Holder}); l.Flaw {
 		case facts.FlawDead:
 			died[end{place, l.Span.To}] = l.Since
-			raiseTo(i, l, l.Since, "listed the dead instance")
+			raiseTo(in, i, l, l.Since, "listed the dead instance")
 		case facts.FlawLingering:
-			raiseTo(i, l, cmp.Or(died[end{place, l.Since}], l.Since), "listed the deregistered instance")
+			raiseTo(in, i, l, cmp.Or(died[end{place, l.Since}], l.Since), "listed the deregistered instance")
 		}
 	}
 	return conclude.Doubt{}
@@ -102,11 +143,40 @@ func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
 func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	lists := Followed(in)
 	why := inLists(i, in)
-	if lists.ServersDown+lists.Deaths+lists.Deregistrations == 0 {
+	if lists.ServersDown+len(lists.Deaths)+lists.Deregistrations == 0 {
 		return cmp.Or(why, nobodyDied(in))
 	}
 	for _, l := range lists.DeadHealthy {
-		raiseTo(i, l, l.Since, "listed as healthy the dead or deregistered instance")
+		raiseTo(in, i, l, l.Since, "listed as healthy the dead or deregistered instance")
+	}
+	return conclude.Doubt{}
+}
+
+// unreachableListed measures for how long lists offered live instances behind a cut.
+func unreachableListed(in history.Input, i *verdict.Impact) conclude.Doubt {
+	lists, p := Followed(in), placesOf(in)
+	if len(p.beside) == 0 && !in.HasApplications() {
+		return notMeasurable("all clients share one machine, so no cut can separate them; set cluster.zones")
+	}
+	if why := withLiveInstances(in, i); why.Exists() {
+		return why
+	}
+	holders := holdersOf(in, lists.Held)
+	for _, id := range facts.SortedKeys(lists.Live, facts.CompareIDs) {
+		slices.SortFunc(holders[id.Service], func(a, b holder) int { return cmp.Compare(a.name, b.name) })
+		for _, h := range holders[id.Service] {
+			link := [2]string{cmp.Or(p.beside[h.name], p.machines[h.name].Name), p.machines[lists.Owners[id]].Name}
+			var periods []facts.Span
+			for _, live := range lists.Live[id] {
+				periods = append(periods, live.Within(p.cuts[link])...)
+			}
+			if len(periods) == 0 {
+				continue
+			}
+			for _, l := range h.offered(id, periods) {
+				raiseTo(in, i, l, l.Span.From, "listed the unreachable instance")
+			}
+		}
 	}
 	return conclude.Doubt{}
 }
@@ -120,7 +190,7 @@ func liveWith(flaw facts.Flaw, did string) measureFunc {
 		lists := Followed(in)
 		for _, l := range slices.Concat(lists.Lapses, lists.SkippedLive) {
 			if l.Flaw == flaw && unusual(l) {
-				raiseTo(i, l, l.Span.From, did)
+				raiseTo(in, i, l, l.Span.From, did)
 			}
 		}
 		return conclude.Doubt{}
@@ -151,7 +221,9 @@ func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
 			if l.Flaw != facts.FlawMissing || !unusual(l) || len(v.Listed) > 0 || !v.Received() || seen[v] {
 				continue
 			}
-			seen[v] = true
+			if seen[v] = true; !placesOf(in).counts(v.Client, i) {
+				continue
+			}
 			if v.Pushed() {
 				*i.AtSubscribers++
 			} else {
@@ -161,6 +233,7 @@ func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
 			if i.Worst == nil || v.Answered < i.Worst.T {
 				i.Worst = new(conclude.ViewEvidence(*v, l.ID, ""))
 				i.Worst.Text = fmt.Sprintf("%s got the first at %s", v.Client, words.Tenths(v.Answered))
+				i.Timer = timerOf(in, l)
 			}
 		}
 	}
@@ -183,7 +256,7 @@ func changeDelay(in history.Input, i *verdict.Impact) conclude.Doubt {
 	for _, l := range append(slices.DeleteFunc(slices.Clone(lists.Lapses), ofPersistent), lists.Outdated...) {
 		awaitsWrite := l.Flaw != facts.FlawDead && l.Pending
 		if l.Flaw.Class() == facts.FlawLost || awaitsWrite {
-			raiseTo(i, l, l.Span.From, did)
+			raiseTo(in, i, l, l.Span.From, did)
 		}
 	}
 	return why

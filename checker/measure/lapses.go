@@ -69,7 +69,8 @@ func followEphemeral(all *facts.Lists, in history.Input) {
 		all.Owners[id], all.Live[id] = owner, bounded.LivePeriods
 		if len(holders[id.Service]) > 0 {
 			deaths, deregistrations := m.Listable(i, owner, exact)
-			all.Deaths, all.Deregistrations = all.Deaths+deaths, all.Deregistrations+deregistrations
+			all.Deaths = append(all.Deaths, deaths...)
+			all.Deregistrations += deregistrations
 		}
 		for _, h := range holders[id.Service] {
 			if len(i.Registrations.Writes)+len(i.Overrides.Writes) > 1 {
@@ -177,6 +178,16 @@ func (h holder) addLapses(
 // addDeadHealthy adds the lapses in which an instance was listed as healthy in some periods. Those that do not begin
 // in one of dead follow a deregistration.
 func (h holder) addDeadHealthy(all *facts.Lists, id facts.InstanceID, periods, dead []facts.Span) {
+	for _, l := range h.offered(id, periods) {
+		if !facts.Within(dead, l.Since, l.Since) {
+			l.Flaw = facts.FlawLingering
+		}
+		all.DeadHealthy = append(all.DeadHealthy, l)
+	}
+}
+
+// offered returns the lapses in which an instance was listed as healthy in some periods. They have FlawDead.
+func (h holder) offered(id facts.InstanceID, periods []facts.Span) (all []facts.Lapse) {
 	find := finder(id.Key)
 	healthy := func(v *facts.View) facts.Flaw {
 		if listed := find(v); listed != nil && listed.Healthy && facts.Within(periods, v.Asked, v.Answered) {
@@ -185,12 +196,9 @@ func (h holder) addDeadHealthy(all *facts.Lists, id facts.InstanceID, periods, d
 		return facts.FlawNone
 	}
 	for l, before := range h.follow(id, healthy) {
-		l = h.fitted(l, before, func(v *facts.View) facts.Span { return v.During().Among(periods)[0] })
-		if !facts.Within(dead, l.Since, l.Since) {
-			l.Flaw = facts.FlawLingering
-		}
-		all.DeadHealthy = append(all.DeadHealthy, l)
+		all = append(all, h.fitted(l, before, func(v *facts.View) facts.Span { return v.During().Among(periods)[0] }))
 	}
+	return all
 }
 
 // addSkippedLive adds the lapses in which an instance had only unhealthy entries, which the client skipped, in the

@@ -100,18 +100,10 @@ func withLeader(in history.Input) conclude.Doubt {
 
 // unmeasuredPart says which part of an impact the run cannot show.
 func unmeasuredPart(in history.Input, name verdict.Property) conclude.Doubt {
-	switch name {
-	case "dead_listed", "dead_healthy":
-		if lists := Followed(in); lists.Deaths+lists.ServersDown == 0 {
-			return conclude.Doubtf(verdict.CauseNothingToJudge,
-				"no client died while it was online, so only deregistrations count; see load.silences")
-		}
-	case "live_unhealthy":
-		if list, found := firstProtected(in); found {
-			return conclude.Doubtf(verdict.CauseNothingToJudge,
-				"the protection threshold of %s may have hidden unhealthy entries, first at %s",
-				list.Service.Name, words.Tenths(list.Answered))
-		}
+	if list, found := firstProtected(in); found && name == "live_unhealthy" {
+		return conclude.Doubtf(verdict.CauseNothingToJudge,
+			"the protection threshold of %s may have hidden unhealthy entries, first at %s",
+			list.Service.Name, words.Tenths(list.Answered))
 	}
 	return conclude.Doubt{}
 }

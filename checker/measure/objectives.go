@@ -18,24 +18,31 @@ import (
 // whether the registry kept its promise. An objective asks whether that was good enough, so nothing excuses a miss. A
 // nil field sets no limit.
 type Objectives struct {
-	DeadListed       *time.Duration `json:"dead_listed_ns,omitempty"`
-	DeadHealthy      *time.Duration `json:"dead_healthy_ns,omitempty"`
-	LiveMissing      *time.Duration `json:"live_missing_ns,omitempty"`
-	LiveUnhealthy    *time.Duration `json:"live_unhealthy_ns,omitempty"`
-	ListedTwice      *time.Duration `json:"listed_twice_ns,omitempty"`
-	EmptyLists       *int           `json:"empty_lists,omitempty"`
-	ChangeDelay      *time.Duration `json:"change_delay_ns,omitempty"`
-	WriteOutage      *time.Duration `json:"write_outage_ns,omitempty"`
-	ReadOutage       *time.Duration `json:"read_outage_ns,omitempty"`
-	WriteLatency     *time.Duration `json:"write_latency_ns,omitempty"`
-	ReadLatency      *time.Duration `json:"read_latency_ns,omitempty"`
-	FailedCalls      *int           `json:"failed_calls,omitempty"`
-	RequestOutage    *time.Duration `json:"request_outage_ns,omitempty"`
-	RequestLatency   *time.Duration `json:"request_latency_ns,omitempty"`
-	FailedHeartbeats *int           `json:"failed_heartbeats,omitempty"`
-	ClientsAtNode    *int           `json:"clients_at_node,omitempty"`
-	Elections        *int           `json:"elections,omitempty"`
-	Leaderless       *time.Duration `json:"leaderless_ns,omitempty"`
+	DeadListed        *time.Duration `json:"dead_listed_ns,omitempty"`
+	DeadHealthy       *time.Duration `json:"dead_healthy_ns,omitempty"`
+	UnreachableListed *time.Duration `json:"unreachable_listed_ns,omitempty"`
+	LiveMissing       *time.Duration `json:"live_missing_ns,omitempty"`
+	LiveUnhealthy     *time.Duration `json:"live_unhealthy_ns,omitempty"`
+	ListedTwice       *time.Duration `json:"listed_twice_ns,omitempty"`
+	EmptyLists        *int           `json:"empty_lists,omitempty"`
+	ChangeDelay       *time.Duration `json:"change_delay_ns,omitempty"`
+	WriteOutage       *time.Duration `json:"write_outage_ns,omitempty"`
+	ReadOutage        *time.Duration `json:"read_outage_ns,omitempty"`
+	WriteLatency      *time.Duration `json:"write_latency_ns,omitempty"`
+	ReadLatency       *time.Duration `json:"read_latency_ns,omitempty"`
+	FailedCalls       *int           `json:"failed_calls,omitempty"`
+	RequestOutage     *time.Duration `json:"request_outage_ns,omitempty"`
+	RequestLatency    *time.Duration `json:"request_latency_ns,omitempty"`
+	FailedHeartbeats  *int           `json:"failed_heartbeats,omitempty"`
+	ClientsAtNode     *int           `json:"clients_at_node,omitempty"`
+	Elections         *int           `json:"elections,omitempty"`
+	Leaderless        *time.Duration `json:"leaderless_ns,omitempty"`
+}
+
+// ZoneObjectives are objectives that cover only the clients and the nodes of one zone.
+type ZoneObjectives struct {
+	Zone   string     `json:"zone"`
+	Limits Objectives `json:"limits" example:"{write_outage: 5s}"`
 }
 
 // field returns the field that limits an impact. The result is not valid for an unknown name.
@@ -70,19 +77,31 @@ func (o Objectives) Only(name verdict.Property) (only Objectives) {
 	return only
 }
 
-// Judge compares the impact with a limit in its unit. The input must have its roll calls.
-func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
+// Loosened returns the objectives with those of other that they lack, or that allow more.
+func (o Objectives) Loosened(other Objectives) Objectives {
+	for _, name := range ImpactNames() {
+		own, isSet := o.Limit(name)
+		if limit, exists := other.Limit(name); exists && (!isSet || limit > own) {
+			o.field(name).Set(other.field(name))
+		}
+	}
+	return o
+}
+
+// Judge compares the impact with a limit in its unit. The input must have its roll calls. name is the kind's own, or
+// that for one zone.
+func (k impactKind) Judge(whole history.Input, name verdict.Property, limit float64) verdict.Verdict {
 	in := whole.Measured()
 	bound := verdict.FormatImpact(limit, k.Unit)
 	if k.Unit == verdict.UnitTime {
 		bound = words.Bound(fromMilliseconds(limit))
 	}
 	v := verdict.Verdict{
-		Property: k.Name, Objective: &verdict.Objective{Limit: limit, Unit: k.Unit},
+		Property: name, Objective: &verdict.Objective{Limit: limit, Unit: k.Unit},
 		Guarantee: fmt.Sprintf("%s is at most %s. No fault allows a higher value.",
-			words.Capitalized(k.meaning), bound),
+			words.Capitalized(ImpactMeaning(name)), bound),
 	}
-	impact, why := k.of(whole)
+	impact, why := k.of(whole, name)
 	if why.Exists() {
 		return conclude.UndecidedBy(v, why)
 	}
@@ -98,11 +117,18 @@ func (k impactKind) Judge(whole history.Input, limit float64) verdict.Verdict {
 	if impact.Worst != nil {
 		measured, v.Evidence = measured+": "+impact.Worst.Text, []verdict.Evidence{*impact.Worst}
 	}
+	var lacking conclude.Doubt
+	if needs := evidence[k.Name]; needs != nil {
+		lacking = needs(in, &impact)
+	}
 	switch unobserved, isUnobserved := k.unobserved(whole); {
 	case impact.Value > limit:
 		return conclude.Violated(v, verdict.CauseOverLimit, "%s", measured)
 	case in.Run.Interrupted != "":
 		return conclude.Undecided(v, verdict.CauseInterrupted, "the run was interrupted; until then, %s", measured)
+	case lacking.Exists():
+		v.Objective.Measured = nil
+		return conclude.UndecidedBy(v, lacking)
 	case isUnobserved:
 		return conclude.Undecided(v, verdict.CauseUnobserved,
 			"%s; to decide it, let some clients keep running and reaching each node", unobserved)

@@ -57,7 +57,7 @@ func describeStep(r run.Run, s run.Injection, isBooted bool) string {
 	if one, other, _ := strings.Cut(object, " | "); s.Kind == run.KindPartition && len(s.Sides) == 2 {
 		return fmt.Sprintf("A partition separated %s from %s, %s%s.", one, other, when, effect)
 	}
-	if text, ok := ofClocks(s); ok {
+	if text, ok := ofClocks(r, s); ok {
 		return fmt.Sprintf("%s %s%s.", text, when, effect)
 	}
 	f := s.Kind.Fault()
@@ -66,15 +66,16 @@ func describeStep(r run.Run, s run.Injection, isBooted bool) string {
 
 // ofClocks words a step on clocks with the clocks as its subject: "The clock of n2 was set 1 h behind". ok is false for
 // other steps.
-func ofClocks(s run.Injection) (text string, ok bool) {
+func ofClocks(r run.Run, s run.Injection) (text string, ok bool) {
 	number := len(s.Machines)
 	if s.Kind.Family() != run.ClockFamily || number == 0 {
 		return "", false
 	}
-	subject := "The clock of " + s.Machines[0]
+	subject := "The clock of "
 	if number > 1 {
-		subject = "The clocks of " + words.ListOf(s.Machines)
+		subject = "The clocks of "
 	}
+	subject += words.ListOf(run.ByZones(r.Machines, s.Machines))
 	if s.Kind.Has(run.DriftsClock) {
 		pace := "fast"
 		if s.Drift < 0 {
@@ -139,7 +140,7 @@ func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
 	workloads := slices.DeleteFunc(slices.Clone(s.Machines), r.HasApplication)
 	switch {
 	case len(workloads) == 0 || facts.HitsNode(r, s):
-		return words.ListOf(s.Machines), len(s.Machines)
+		return namesOf(r, s.Machines)
 	case len(r.Applications()) > 0:
 		own := "muster's own clients"
 		if len(r.Clients) > 0 {
@@ -151,6 +152,18 @@ func targetsOf(r run.Run, s run.Injection) (subject string, number int) {
 		return "The clients", 2
 	}
 	return "The clients on " + words.ListOf(s.Machines), 2
+}
+
+// namesOf names some machines, by their zones where possible, and returns the grammatical number of that.
+func namesOf(r run.Run, machines []string) (text string, number int) {
+	names := run.ByZones(r.Machines, machines)
+	isNode := func(name string) bool { return slices.Contains(r.Nodes(), name) }
+	isZone := func(name string) bool { return slices.Contains(run.Zones(r.Machines), name) }
+	onlyNodes := !slices.ContainsFunc(machines, func(name string) bool { return !isNode(name) })
+	if onlyNodes && len(names) > 0 && isZone(names[0]) {
+		return "The nodes of " + words.ListOf(names), 2
+	}
+	return words.ListOf(names), len(names)
 }
 
 // afterTargets returns what follows the last target in a step's text: " with another address".

@@ -3,12 +3,16 @@ package verdict
 import (
 	"fmt"
 	"strconv"
+	"strings"
+	"time"
+
+	"muster/model/words"
 )
 
 // Impact is a figure of what clients experienced in a run, as an operator counts it. No bound or tolerance is
 // subtracted, and no fault excuses any of it. [Objectives] set limits on impacts.
 type Impact struct {
-	// Name is its key in Objectives, such as "dead_listed".
+	// Name is its key in Objectives, such as "dead_listed". See also [Property.In].
 	Name  Property `json:"name"`
 	Value float64  `json:"value"`
 	// Unit is "ms" or "count".
@@ -24,6 +28,32 @@ type Impact struct {
 	AtSubscribers *float64 `json:"at_subscribers,omitempty"`
 	// Worst describes the worst or the first case. It is nil if there is none.
 	Worst *Evidence `json:"worst,omitempty"`
+	// Began is when that case began.
+	Began time.Duration `json:"began_ns,omitempty"`
+	// Timer is set if a node logged the effect of a timer as that case began or ended.
+	Timer *Timer `json:"timer,omitempty"`
+}
+
+// Timer is an event that a node has logged with run.TimerAttribute.
+type Timer struct {
+	T       time.Duration `json:"t"`
+	Node    string        `json:"node"`
+	Message string        `json:"message"`
+	Setting string        `json:"setting"`
+}
+
+// String returns a clause: "n2 logged “instance.expired” at 45.0 s, by the timer preserved.ip.delete.timeout".
+func (t Timer) String() string {
+	return fmt.Sprintf("%s logged “%s” at %s, by the timer %s", t.Node, t.Message, words.Tenths(t.T), t.Setting)
+}
+
+// In returns the name of an impact or objective that covers only one zone: "write_outage@east".
+func (p Property) In(zone string) Property { return p + "@" + Property(zone) }
+
+// Split reverses [Property.In]. The zone is empty for any other name.
+func (p Property) Split() (figure Property, zone string) {
+	name, zone, _ := strings.Cut(string(p), "@")
+	return Property(name), zone
 }
 
 // The units of impacts.

@@ -22,8 +22,6 @@ type Cause struct {
 	Spare Need `json:"-"`
 	// Behaviours describe the switches of Needs.
 	Behaviours []Behaviour `json:"behaviours,omitempty"`
-	// Timers describe those that last as long as the failure, but could not be tested.
-	Timers []string `json:"timers,omitempty"`
 	// Incomplete is set if the budget ended the search.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
@@ -105,9 +103,6 @@ func (c Cause) Rows(property string) (rows []Row) {
 	case c.Switches > 0 && len(c.Behaviours) == 0:
 		tested := words.Plural(c.Switches, "imitated behaviour or defect", "imitated behaviours and defects")
 		rows = append(rows, Row{"Cause", "Of " + tested + ", none is needed with every failing seed."})
-	}
-	for _, timer := range c.Timers {
-		rows = append(rows, Row{"Setting", "Not tested, but this timer lasts as long as the failure: " + timer + "."})
 	}
 	return rows
 }

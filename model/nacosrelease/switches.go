@@ -97,7 +97,7 @@ var switches = []Switch{
 		Source: "alibaba/nacos#9231, fixed by af22d35d6f",
 		Rarer:  "if the replay begins before the index listens"},
 	{Name: "distro/oneQueue", First: "2.0.0", Fixed: "2.1.1",
-		Source:   "alibaba/nacos#8099, fixed by 5aabba13c9",
+		Source:   "fixed by 5aabba13c9",
 		Settings: []string{"nacos.core.protocol.distro.data.sync.timeoutMs"},
 		Rarer:    "until the dead peer is marked down"},
 	{Name: "distro/removalIgnored", Fixed: "1.4.2",

@@ -58,6 +58,9 @@ const (
 	EventFailpointDisabled = "failpoint.disabled"
 )
 
+// TimerAttribute marks any event as the effect of a timer. Its value is the name of the setting that governs the timer.
+const TimerAttribute = "timer"
+
 // NodeEvent is a log line that carries one of the events above.
 type NodeEvent struct {
 	T       time.Duration

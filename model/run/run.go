@@ -282,7 +282,9 @@ type Injection struct {
 	// Completed is when a live stage had finished injecting a fault, if that was after At: a user's command may take
 	// effect at any time until then.
 	Completed time.Duration `json:"completed_ns,omitempty"`
-	Kind      Kind          `json:"kind"`
+	// Late is how long after its time in a user's file it began, if earlier steps held it up.
+	Late time.Duration `json:"late_ns,omitempty"`
+	Kind Kind          `json:"kind"`
 	// Text describes it with roles resolved: "isolate n2 (leader)".
 	Text string `json:"text"`
 	// Machines are the resolved targets.

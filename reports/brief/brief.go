@@ -157,8 +157,11 @@ func ofVerdict(v verdict.Verdict) Item {
 	case v.Outcome == verdict.Holds:
 		return Item{Label: Holds, Text: fmt.Sprintf("%s holds, but the scenario expects it to be %s.",
 			v.Property.Described(), v.Expected)}
-	case slices.Contains(measure.ImpactNames(), v.Property):
+	case measure.ImpactMeaning(v.Property) != "":
 		text := fmt.Sprintf("Your objective %s: %s", v.Property, cmp.Or(v.Reason, evidence))
+		if o := v.Objective; o != nil && o.Measured != nil && o.Measured.Timer != nil {
+			text = sentence(text) + " " + o.Measured.Timer.String()
+		}
 		return Item{Label: Missed, Objective: string(v.Property), At: at, Text: sentence(text), Before: v.Before}
 	}
 	if at > 0 {

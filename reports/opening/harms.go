@@ -99,6 +99,8 @@ func PlaceOf(h account.Harm) string {
 		return string(account.AllNodes)
 	case slices.Contains(h.Place, ""):
 		return strings.Join(append(known(h.Place), "an unknown node"), ", ")
+	case h.Zones != nil:
+		return namesOf(h.Zones)
 	case !h.AtSubscribers:
 		return namesOf(h.Place)
 	case len(h.Place) > maxNames || h.Count == 0: // a witness has no name that users know

@@ -314,7 +314,7 @@ func HeardAgain(actions []facts.Action, after time.Duration) time.Duration {
 
 // Listable returns how many of the deaths and deregistrations in an instance's exact life a list could show. No list
 // shows those of an instance that must be disabled then, unless a dead one is enabled afterwards.
-func (m *Model) Listable(i *Instance, owner string, exact Life) (deaths, deregistrations int) {
+func (m *Model) Listable(i *Instance, owner string, exact Life) (deaths []facts.Death, deregistrations int) {
 	isDisabled := func(at time.Duration) bool { return m.Intended(i, at, at).mustBeDisabled() }
 	for _, dead := range exact.DeadPeriods {
 		died := dead.From
@@ -326,7 +326,7 @@ func (m *Model) Listable(i *Instance, owner string, exact Life) (deaths, deregis
 				a.Returned < dead.To
 		}
 		if !isDisabled(died) || slices.ContainsFunc(i.Actions, enables) {
-			deaths++
+			deaths = append(deaths, facts.Death{Client: owner, At: died})
 		}
 	}
 	for _, gone := range exact.GonePeriods {

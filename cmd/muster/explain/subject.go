@@ -227,6 +227,7 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 	check := func(name string, scenario scenarios.Scenario) diagnose.Check {
 		scenario.Expect, scenario.Sometimes = s.failure.Scenario.Expect, nil
 		scenario.Objectives = s.failure.Scenario.Objectives
+		scenario.ZoneObjectives = s.failure.Scenario.ZoneObjectives
 		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
 			job := scenarios.Job{Scenario: scenario, Seed: seed, Folder: scenarios.NoFolder}
 			running, err := job.Begin(ctx, s.newStage())

@@ -65,10 +65,14 @@ func withDefault(says string, value any) note {
 // objectivePrefix begins the description of each objective.
 const objectivePrefix = "The limit on "
 
+// zoneLimits is the path of the objectives of one zone.
+const zoneLimits = "zone_objectives.limits"
+
 // withObjectives adds the notes of the objectives, which package checker defines.
 func withObjectives(all map[string]note) map[string]note {
 	for _, name := range measure.ImpactNames() {
 		all["objectives."+string(name)] = note{says: objectivePrefix + measure.ImpactMeaning(name) + "."}
+		all[zoneLimits+"."+string(name)] = note{says: "Like the objective " + string(name) + "."}
 	}
 	return all
 }
@@ -107,7 +111,11 @@ var notes = withObjectives(map[string]note{
 	"ignore": {values: spelled(verdict.Ignorable...),
 		says: "Safety checks to switch off. Otherwise they are judged where they apply, even if `expect` omits them."},
 	"objectives": {says: "[Limits](objectives.md) on what clients experience. A run that exceeds one fails."},
-	"bounds":     {says: "The times and counts that checkers allow."},
+	"zone_objectives": {says: "Objectives that cover [only one zone](objectives.md#zones): " +
+		"`{east: {write_outage: 15s}}`."},
+	"zone_objectives.zone": {required: true, says: "The name of the zone."},
+	zoneLimits:             {says: "The limits, with the keys of [`objectives`](#objectives)."},
+	"bounds":               {says: "The times and counts that checkers allow."},
 	"sometimes": {values: spelled(checker.Conditions()...),
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: spelled(verdict.Tolerances()...),
@@ -183,6 +191,14 @@ var notes = withObjectives(map[string]note{
 	"load.subscribers": {usual: "3, with the default clients",
 		says: "Clients that each subscribe to one ephemeral service, and record every update. Over " +
 			"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
+	"load.zones": {usual: "an equal share of each kind",
+		says: "The clients of each [zone](scenarios.md#zones): `{east: {ephemeral_clients: 10, subscribers: 2}}`. " +
+			"Their sums are the numbers of the whole load."},
+	"load.zones.name":                       {required: true, says: "The name of the zone."},
+	"load.zones.clients":                    {says: "Its numbers of clients."},
+	"load.zones.clients.ephemeral_clients":  {says: "Its ephemeral clients."},
+	"load.zones.clients.persistent_clients": {says: "Its persistent clients."},
+	"load.zones.clients.subscribers":        {says: "Its subscribers."},
 	"load.operations_per_second": {usual: "20",
 		says: "The total rate of the ephemeral and persistent clients, without " +
 			"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
@@ -261,7 +277,8 @@ var notes = withObjectives(map[string]note{
 		says: "Periods with a tenth of the operations, in which observers list at most every 2 s. `[]` means none."},
 	"load.lulls.from": {says: "When the lull begins."},
 	"load.lulls.for":  {says: "How long it lasts; 0 means to the end."},
-	"load.silences": {usual: "the first online client after the recovery, with the default clients",
+	"load.silences": {usual: "one in each fault, with an objective on dead instances; otherwise the first online " +
+		"client after the recovery, with the default clients",
 		says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
 			"needs one."},
 	"load.silences.client": {required: true, positive: true, maximum: model.MaxClients,
@@ -436,11 +453,14 @@ var notes = withObjectives(map[string]note{
 		"not come before `at` plus `within`."},
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
 		"after `at`. `within` is then the longest wait, after which the fault comes anyway."},
-	"plan.episode":    {says: "A label that stored scenarios may have. It has no effect."},
-	"plan.postpones":  {says: "Written by muster for `for`: if this step is late, so are all later ones."},
+	"plan.episode": {says: "A label that stored scenarios may have. It has no effect."},
+	"plan.postpones": {says: "If this step or the end of its `for` is late, so are all later steps. With `--as-nacos`, " +
+		"they then [wait for a restart](scenarios.md#one-node-at-a-time)."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},
+	"plan.fault.gap": {says: "With `for`, the fault hits its targets [one at a time](scenarios.md#one-node-at-a-time), " +
+		"in the order of `on`, with this pause between them."},
 	"plan.fault.for": {says: "How long the fault lasts. muster then undoes [this fault and no other]" +
 		"(scenarios.md#how-long-a-fault-lasts). It may also stand beside `at`."},
 	"plan.fault.id": {says: "A name for `undoes`."},

@@ -57,7 +57,7 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 		page.WriteString(markdown.Row(name, f.describe(), says))
 	}
 	for _, f := range fields {
-		if f.element().Kind() == reflect.Struct {
+		if f.element().Kind() == reflect.Struct && f.path != zoneLimits {
 			writeSection(page, "`"+f.path+"`", fieldsOf(f.element(), f.path))
 		}
 	}
@@ -69,6 +69,8 @@ func (f field) describe() string {
 	anchor := "(#" + strings.ReplaceAll(f.path, ".", "") + ")"
 	isList := f.typ.Kind() == reflect.Slice
 	switch element := f.element(); {
+	case f.path == zoneLimits:
+		return "object"
 	case element.Kind() == reflect.Struct && isList:
 		return "list of [objects]" + anchor
 	case element.Kind() == reflect.Struct:

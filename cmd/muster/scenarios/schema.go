@@ -27,7 +27,7 @@ func WriteSchema(w io.Writer) error {
 		"required": []string{"plan", "draw"}, "properties": object{"plan": object{"minItems": 1}},
 	}
 	scenario["anyOf"] = requiring([]string{"plan", "draw", "load"})["anyOf"]
-	scenario["if"] = object{"required": []string{"objectives"}}
+	scenario["if"] = requiring([]string{"objectives", "zone_objectives"})
 	scenario["else"] = object{"properties": object{"expect": object{"minProperties": 1}}}
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)

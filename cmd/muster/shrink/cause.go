@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/measure"
 	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/internal/runner"
@@ -43,7 +42,7 @@ type observation struct {
 }
 
 // isOfObjective reports whether the failure is a missed objective.
-func (f Failure) isOfObjective() bool { return f.Scenario.Objectives != (measure.Objectives{}) }
+func (f Failure) isOfObjective() bool { return f.Scenario.HasObjectives() }
 
 // hasManyCauses reports whether a smaller case could have the failure's signature for another reason; see Cause.
 func (f Failure) hasManyCauses() bool { return f.isOfObjective() || f.Scenario.Cluster.AsNacos }
@@ -69,11 +68,8 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 	if err != nil {
 		return c, err
 	}
-	var untested []string
 	for _, timer := range timers {
-		if timer.Shorter == "" {
-			untested = append(untested, timer.What)
-		} else {
+		if timer.Shorter != "" { // otherwise no run can test it
 			factors.Timers = append(factors.Timers, explanation.Need{Timer: timer.What, Shorter: timer.Shorter})
 		}
 	}
@@ -88,9 +84,6 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 		return c, err
 	}
 	c.Behaviours = behaviours(c.Needs, cluster)
-	if len(c.Needs) == 0 {
-		c.Timers = append(c.Timers, untested...)
-	}
 	return c, nil
 }
 

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/cmd/muster/replay"
 	"muster/internal/runner"
@@ -88,7 +87,7 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 	scenario.Command = ""
 	scenario.Seed = &f.Run.Seed
 	scenario.Sometimes, scenario.Expect = nil, scenarios.Expect{f.Property: verdict.Holds}
-	if scenario.Objectives = scenario.Objectives.Only(f.Property); scenario.Objectives != (measure.Objectives{}) {
+	if scenario = scenario.WithOnlyObjective(f.Property); scenario.HasObjectives() {
 		scenario.Expect = scenarios.Expect{verdict.Running: verdict.Holds} // a file without any gets the defaults
 	}
 	return scenario

@@ -69,8 +69,6 @@ func FindCause(
 		}
 		if need, isNeeded := a.confirm(timer); isNeeded {
 			cause.Needs = append(cause.Needs, need)
-		} else if a.err != nil {
-			cause.Timers = append(cause.Timers, timer.Timer)
 		}
 	}
 	spareSwitches, spareSettings := slices.Clone(factors.Switches), slices.Clone(factors.Settings)

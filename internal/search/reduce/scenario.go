@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"muster/checker/history"
-	"muster/checker/measure"
 	"muster/internal/search/cases"
 	"muster/model"
 	"muster/model/minimize"
@@ -65,7 +64,7 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	// Under a lighter load the failure may show later, so the run keeps as much time again. An objective needs the
 	// tail, because it is missed by how long a harm lasts.
 	cutTail := func() {
-		if cases.Scenario(s.Best.Case).Objectives == (measure.Objectives{}) {
+		if !cases.Scenario(s.Best.Case).HasObjectives() {
 			s.EndSooner(max(s.Best.At, 10*time.Second).Truncate(time.Second))
 		}
 	}

@@ -104,7 +104,7 @@ type ephemeralClient struct {
 func (r *roster) joinEphemeral() []model.Service {
 	services, paced := r.Services().Ephemeral(), r.Load.EphemeralClients+r.Load.PersistentClients
 	for i := range r.Load.EphemeralClients {
-		r.join(fmt.Sprintf("e%d", i+1), r.spread(i, len(services)), func(w *worker.Worker) (actor, error) {
+		r.join(fmt.Sprintf("e%d", i+1), r.placement.Ephemeral[i], func(w *worker.Worker) (actor, error) {
 			c, owner := newEphemeralClient(w, r.Load, paced, i+1, services), r.admit(w)
 			for _, one := range c.all {
 				one.owner = owner
@@ -148,11 +148,15 @@ func newEphemeralClient(
 	}
 	c.awaitSilence()
 	for _, one := range all {
-		one.leaves, one.restless = c.leaves, number%2 == 0 && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
+		one.leaves = c.leaves
+		one.restless = mayBeRestless(load, number) && len(c.silences) == 0 && !c.leaves && c.absentAt.IsZero()
 		one.renew()
 	}
 	return c
 }
+
+// mayBeRestless is true for every other client of a zone. The zones get their clients in turn.
+func mayBeRestless(load model.Load, number int) bool { return (number-1)/max(len(load.Zones), 1)%2 == 1 }
 
 // useFullHeartbeats makes the client stay, and describe its instances in every heartbeat. It does nothing unless the
 // client uses Nacos's HTTP API, or if something is to end its registration.

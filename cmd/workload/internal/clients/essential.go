@@ -86,13 +86,16 @@ func departing(load model.Load) (number int, substitute bool) {
 	if load.OperationsPerSecond == 0 || load.Leaving > 0 && load.Stop > 0 {
 		return 0, false
 	}
-	var last [2]int // the last even and the last odd client that never falls silent
-	for number := load.EphemeralClients; number > 0 && (last[0] == 0 || last[1] == 0); number-- {
-		if !slices.ContainsFunc(load.Silences, func(s model.Silence) bool { return s.Client == number }) {
-			last[number%2] = cmp.Or(last[number%2], number)
+	var restless, steady int // the last of each sort that never falls silent
+	for number := load.EphemeralClients; number > 0 && (restless == 0 || steady == 0); number-- {
+		switch {
+		case slices.ContainsFunc(load.Silences, func(s model.Silence) bool { return s.Client == number }):
+		case mayBeRestless(load, number):
+			restless = cmp.Or(restless, number)
+		default:
+			steady = cmp.Or(steady, number)
 		}
 	}
-	restless, steady := last[0], last[1]
 	expires := slices.ContainsFunc(load.Silences, func(s model.Silence) bool { return s.For == 0 })
 	if restless+steady == 0 && !expires {
 		return load.EphemeralClients, false

@@ -88,7 +88,7 @@ type openWrite struct {
 func (r *roster) joinPersistent() []model.Service {
 	services, paced := r.Services().Persistent(), r.Load.EphemeralClients+r.Load.PersistentClients
 	for i := range r.Load.PersistentClients {
-		r.join(fmt.Sprintf("p%d", i+1), r.spread(i, len(services)), func(w *worker.Worker) (actor, error) {
+		r.join(fmt.Sprintf("p%d", i+1), r.placement.Persistent[i], func(w *worker.Worker) (actor, error) {
 			c := newPersistentClient(w, r.Load, paced, i+1, services[i%len(services)])
 			c.owner = r.admit(w)
 			return c, w.Connect(c.service.Namespace, nil)

@@ -5,13 +5,15 @@ import (
 
 	"muster/cmd/workload/internal/history"
 	"muster/cmd/workload/internal/worker"
+	"muster/model"
 )
 
 // roster collects the clients that one process runs.
 type roster struct {
 	Process
-	printer *history.Printer
-	began   time.Time
+	printer   *history.Printer
+	began     time.Time
+	placement model.Placement
 	// drained is what the clients behind the load balancer avoid, and owners holds those that operations can name. Both
 	// are nil if the plan has no operations.
 	drained worker.Drained
@@ -26,7 +28,7 @@ type roster struct {
 
 // newActors creates the clients of the process. The caller must close them, even after an error.
 func (p Process) newActors(printer *history.Printer) ([]actor, error) {
-	r := &roster{Process: p, printer: printer, began: time.Now()}
+	r := &roster{Process: p, printer: printer, began: time.Now(), placement: p.Load.Place(p.Cluster.Members())}
 	r.joinAll()
 	return r.actors, r.err
 }
@@ -74,10 +76,4 @@ func (r *roster) newWorker(name string, timeout time.Duration) (*worker.Worker, 
 // runsClientsOf reports whether this process runs the clients that prefer the node with this index.
 func (r *roster) runsClientsOf(node int) bool {
 	return r.Beside == "" || r.Cluster.Nodes[node].Name == r.Beside
-}
-
-// spread returns the preferred node of the client with an index, if clients get that many services round robin. The
-// clients of one service then prefer different nodes.
-func (r *roster) spread(client, services int) int {
-	return (client%services + client/services) % r.Cluster.Members()
 }

@@ -21,7 +21,7 @@ type subscriber struct {
 // joinSubscribers adds the subscribers of the ephemeral clients' services.
 func (r *roster) joinSubscribers(services []model.Service) {
 	for i := range r.Load.Subscribers {
-		r.join(fmt.Sprintf("s%d", i+1), i%r.Cluster.Members(), func(w *worker.Worker) (actor, error) {
+		r.join(fmt.Sprintf("s%d", i+1), r.placement.Subscribers[i], func(w *worker.Worker) (actor, error) {
 			w.Drained = r.drained
 			return newSubscriber(w, r.Load, services[i%len(services)])
 		})

@@ -67,7 +67,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if err != nil {
 		return scenario, nil, err
 	}
-	if hasObjectives(scenario) {
+	if scenario.HasObjectives() {
 		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
 	}
 	removed = slices.Concat(removed, unseen, describeHarshSettings(scenario))

@@ -27,11 +27,8 @@ func AsNacos(scenario scenarios.Scenario) scenarios.Scenario {
 
 // postponement returns by how much the waits for Nacos's restarts can postpone a plan.
 func postponement(plan scenarios.Plan) (total time.Duration) {
-	if !slices.ContainsFunc(plan, func(step scenarios.Step) bool { return step.Postpones }) {
-		return 0
-	}
 	for _, step := range plan {
-		if step.Fault.Kind.Has(run.Boots) {
+		if step.Postpones && step.Fault.Kind.Has(run.Boots) {
 			total += facts.NacosRestart
 		}
 	}

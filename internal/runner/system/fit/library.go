@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/internal/runner/system"
 	"muster/model"
@@ -15,10 +14,8 @@ import (
 // This file makes the clients of a scenario with objectives use the defaults of the registry's library, and names the
 // options in which they still differ. It also decides the read modes of every scenario.
 
-func hasObjectives(s scenarios.Scenario) bool { return s.Objectives != measure.Objectives{} }
-
 // takesLibraryDefaults reports whether a scenario's clients get the library's defaults.
-func takesLibraryDefaults(s scenarios.Scenario) bool { return hasObjectives(s) && !s.IsReproducer() }
+func takesLibraryDefaults(s scenarios.Scenario) bool { return s.HasObjectives() && !s.IsReproducer() }
 
 // defaultRead returns the mode in which the system's library looks up a service.
 func defaultRead(d system.Description) model.ReadMode {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"muster/checker/history"
-	"muster/checker/measure"
 	"muster/internal/runner/system"
 	"muster/model/run"
 	"muster/registries"
@@ -28,7 +27,7 @@ func Configure(
 	path := cmp.Or(d.Server.Settings.File, c.SettingsFile)
 	c.SettingsFile, scenario.SettingsFlag = "", d.Server.Settings.File
 	scenario.ProductionFlag = d.Server.Settings.Production
-	hasObjectives := scenario.Objectives != (measure.Objectives{})
+	hasObjectives := scenario.HasObjectives()
 	measuresDefaults := hasObjectives && d.Can.RestoreDefaults
 	if path != "" || measuresDefaults {
 		c.Defaults = cmp.Or(c.Defaults, scenarios.ServerDefaults)
