@@ -292,11 +292,6 @@ picture: build/muster ## redraw the pictures of the README and the docs; needs c
 	echo '<style>body > :not(main), main > :not([id=timeline]) { display: none }</style>' | \
 	  cat build/picture/stale-local-reads-seed7/report.html - > build/picture/timeline.html
 	$(screenshot) --window-size=1200,1100 --screenshot=docs/timeline.png 'file://$(CURDIR)/build/picture/timeline.html'
-	build/muster simulate docs/tutorial/lost-host.yaml --as-nacos --seeds 8 --out build/picture/what-if $(jobs) \
-	  --vary nacos.naming.client.expired.time=15000,30000,90000 || [ $$? = 1 ]
-	echo '<style>body > :not(main), main > :not(.study), .study > :not(figure), figcaption { display: none }</style>' | \
-	  cat build/picture/what-if/index.html - > build/picture/what-if.html
-	$(screenshot) --window-size=1200,720 --screenshot=docs/lost-host.png 'file://$(CURDIR)/build/picture/what-if.html'
 	build/muster registries muster etcd consul nats --stage simulated --seeds 3 --out build/picture/registries \
 	  --scenario leader-killed,zone-cut-off,silent-clients --page docs/reference/registries.md || [ $$? = 1 ]
 	echo '<style>header, section > :not(figure), .file { display: none }</style>' | \

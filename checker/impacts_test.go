@@ -340,7 +340,7 @@ func TestObjectives(t *testing.T) {
 		},
 		"only a deregistration": {
 			ephemeralSketch(100).registers("e1", a, 1, 1.1).deregisters("e1", a, 9, 9.1).allObserve(2, 9, a).
-				allObserve(9.5, 100), 60, Holds, "no client died",
+				allObserve(9.5, 100), 60, Undecided, "no client died",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

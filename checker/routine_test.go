@@ -147,7 +147,8 @@ func TestTheEndOfAnOfflineInstanceMeetsNoObjective(t *testing.T) {
 		require.Equal(t, Undecided, offline().deregisters("e2", b, 21, 21.1).objective(t, o).Outcome)
 		require.Equal(t, Violated, returns().allObserve(47, 150, a).objective(t, o).Outcome)
 		partly := dies().deregisters("c1", a, 149.5, 149.6).objective(t, o)
-		require.Contains(t, partly.Unchecked, "only deregistrations count")
+		require.Equal(t, Undecided, partly.Outcome)
+		require.Contains(t, partly.Reason, "no client died while it was online")
 	}
 }
 

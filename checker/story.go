@@ -44,8 +44,8 @@ func addPrecedents(in history.Input, verdicts []verdict.Verdict) {
 	}
 }
 
-// precedentsOfMiss returns what preceded the worst case of a missed objective. The faults that came during that case are
-// no precedents, but the run was not calm either.
+// precedentsOfMiss returns what preceded the worst case of a missed objective. The faults that came during that case
+// are no precedents, but the run was not calm either.
 func precedentsOfMiss(precedents story.Precedents, v verdict.Verdict) verdict.Before {
 	e := v.Evidence[0]
 	whole := precedents.Of(incident.Of(verdict.Late, e))

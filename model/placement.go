@@ -7,7 +7,7 @@ type ZoneLoad struct {
 	Name    string      `json:"name"`
 	Clients ZoneClients `json:"clients"`
 	// Nodes holds the indexes of the zone's members. The stage's load has them, and no file does.
-	Nodes []int `json:"nodes,omitempty" internal:"true"`
+	Nodes []int `json:"member_indexes,omitempty" internal:"true"`
 }
 
 // ZoneClients counts the clients of a zone. If no zone has any of a kind, all zones share those evenly.

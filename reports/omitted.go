@@ -28,7 +28,7 @@ func readOmitted(folder run.Folder, verdicts []verdict.Verdict) ([]run.Omission,
 		latest := slices.MaxFunc(late, func(a, b run.Injection) int { return cmp.Compare(a.Late, b.Late) })
 		omitted = append(omitted, run.Omission{
 			Kind: run.Changed, Why: "they waited for earlier steps",
-			What: fmt.Sprintf("the time of %s by up to %s", words.Counted(len(late), "step"), words.Tenths(latest.Late)),
+			What: "the time of " + words.Counted(len(late), "step") + " by up to " + words.Tenths(latest.Late),
 		})
 	}
 	return withRelevantTimers(omitted, verdicts), err

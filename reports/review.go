@@ -232,7 +232,8 @@ func timersBehind(missed []verdict.Verdict) (sentences []string) {
 
 // The sorts of unexpected verdicts on properties, the worst first.
 var checkSorts = []string{
-	"violates", "exceeds only muster's default time limits for", "has the server's known failures in", "is undecided on",
+	"violates", "exceeds only muster's default time limits for", "has the server's known failures in",
+	"is undecided on",
 }
 
 // ownChecks says what the group's runs showed besides their objectives, or returns "".

@@ -127,7 +127,7 @@ func compareTimes(t *testing.T, result reports.Result) {
 		}
 	}
 	for _, impact := range f.Impacts {
-		if impact.Name == "write_outage" && impact.Value >= 1000 {
+		if impact.Name == "write_outage" && impact.Value >= 1000 && len(result.Run.Clients) == 0 { // it has one side
 			assert.InDelta(t, longestOfWrites.Seconds(), impact.Value/1000, 1e-3, result.Folder)
 		}
 	}

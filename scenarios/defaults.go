@@ -285,8 +285,9 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		ephemeral, persistent := s.namedClients()
 		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, 4*zones, ephemeral, l.Leaving)+s.neededDeaths())
 		fill(&l.PersistentClients, given("persistent_clients"), max(4, 2*zones, persistent))
-		fill(&l.Subscribers, given("subscribers") || l.InZones().Subscribers > 0, min(l.EphemeralClients, max(subscribersOver, zones)))
-		s.open.subscribers, s.open.clients = !given("subscribers"), true
+		s.open.clients = true
+		s.open.subscribers = !given("subscribers") && l.Subscribers == 0
+		fill(&l.Subscribers, !s.open.subscribers, min(l.EphemeralClients, max(subscribersOver, zones)))
 		s.open.silences = !given("silences") && l.EphemeralClients > 0 && !s.open.deaths
 	}
 	services := max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient)

@@ -183,7 +183,8 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 func nodeOf(o model.Operation) string { return cmp.Or(o.Completed.Node, o.Invoked.Node) }
 
 func isOfMuster(o model.Operation) bool {
-	return o.Invoked.Call == model.Observe || strings.Contains(o.Invoked.Client+o.Invoked.Service.Name, model.RollCallPrefix)
+	names := o.Invoked.Client + o.Invoked.Service.Name
+	return o.Invoked.Call == model.Observe || strings.Contains(names, model.RollCallPrefix)
 }
 
 func failedOrHung(o model.Operation) bool {

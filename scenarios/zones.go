@@ -131,7 +131,8 @@ func (s *Scenario) sumUpZones(given func(field string) bool) (wrong []problem) {
 		sum   int
 	}{
 		{"ephemeral_clients", &l.EphemeralClients, sums.Ephemeral},
-		{"persistent_clients", &l.PersistentClients, sums.Persistent}, {"subscribers", &l.Subscribers, sums.Subscribers},
+		{"persistent_clients", &l.PersistentClients, sums.Persistent},
+		{"subscribers", &l.Subscribers, sums.Subscribers},
 	} {
 		switch {
 		case kind.sum <= 0:

@@ -57,7 +57,10 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 			return noCalls(noun)
 		}
 		finder := newOutageFinder(in.Whole())
-		for _, row := range slices.DeleteFunc(slices.Clone(account.Rows), func(r account.Row) bool { return !isMeant(r) }) {
+		for _, row := range account.Rows {
+			if !isMeant(row) {
+				continue
+			}
 			for _, side := range p.bySide(calls.byRow[row], i) {
 				for _, o := range finder.inCluster(row, side) {
 					raiseToOutage(i, o, p)

@@ -65,7 +65,7 @@ func TestCommandsOpenTheRunOfAGoTest(t *testing.T) {
 	stored.Handler("", runs, t.TempDir(), execute).ServeHTTP(served,
 		httptest.NewRequest(http.MethodGet, "http://127.0.0.1/runs/one/", nil))
 	for _, page := range []string{string(page), served.Body.String()} {
-		require.Regexp(t, `(?s)have no valid order.*n1 lost power.*<section id="timeline" data-packed="\w`, page)
+		require.Regexp(t, `(?s)n1 lost power.*have no valid order.*<section id="timeline" data-packed="\w`, page)
 		require.NotContains(t, page, `id="untold"`)
 	}
 	_, stdout, stderr := invoke(t, "trace", folder)

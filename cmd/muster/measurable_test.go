@@ -70,10 +70,11 @@ var measuredSystems = []measuredSystem{
 	{name: "eureka-preserving", like: "etcd", notMeasurable: ofPlainLists + " " + ofLeaders},
 }
 
-// impactsOfRegistries omits the impacts that need applications. The script requests.txtar misses those.
+// impactsOfRegistries omits the impacts that need applications or zones. requests.txtar and the guide's review miss
+// those.
 func impactsOfRegistries() []verdict.Property {
 	return slices.DeleteFunc(measure.ImpactNames(), func(name verdict.Property) bool {
-		return name == "request_outage" || name == "request_latency"
+		return name == "request_outage" || name == "request_latency" || name == "unreachable_listed"
 	})
 }
 

@@ -120,7 +120,7 @@ func TestDecodeSaysWhereACaseIsDamaged(t *testing.T) {
 		"[]":                                "line 1: a case cannot be a JSON array",
 		"{\n\"format\": 1,\n<<<<<<< HEAD\n": "line 3: invalid character '<'",
 		"{\n\"format\": \"1\n}":             "line 2: invalid character '\\n'",
-		"{\"format\": 1,\n\"phases\": [{\"lasts\": 5\n}]}": "line 2: phases.lasts cannot be a JSON number",
+		"{\"format\": 1,\n\"phases\": [{\"lasts\": 5\n}]}": "line 2: phases.0.lasts cannot be a JSON number",
 	} {
 		_, err := Decode([]byte(text), 1)
 		require.ErrorContains(t, err, message)

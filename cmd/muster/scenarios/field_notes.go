@@ -114,7 +114,7 @@ var notes = withObjectives(map[string]note{
 	"zone_objectives": {says: "Objectives that cover [only one zone](objectives.md#zones): " +
 		"`{east: {write_outage: 15s}}`."},
 	"zone_objectives.zone": {required: true, says: "The name of the zone."},
-	zoneLimits:             {says: "The limits, with the keys of [`objectives`](#objectives)."},
+	zoneLimits:             {says: "Its limits."},
 	"bounds":               {says: "The times and counts that checkers allow."},
 	"sometimes": {values: spelled(checker.Conditions()...),
 		says: "Conditions that must occur at least once for `exercised` to hold."},
@@ -193,7 +193,7 @@ var notes = withObjectives(map[string]note{
 			"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
 	"load.zones": {usual: "an equal share of each kind",
 		says: "The clients of each [zone](scenarios.md#zones): `{east: {ephemeral_clients: 10, subscribers: 2}}`. " +
-			"Their sums are the numbers of the whole load."},
+			"It also takes `persistent_clients`."},
 	"load.zones.name":                       {required: true, says: "The name of the zone."},
 	"load.zones.clients":                    {says: "Its numbers of clients."},
 	"load.zones.clients.ephemeral_clients":  {says: "Its ephemeral clients."},
@@ -454,13 +454,13 @@ var notes = withObjectives(map[string]note{
 	"plan.after_write": {says: "Injects the fault as soon as a client has seen a persistent write acknowledged " +
 		"after `at`. `within` is then the longest wait, after which the fault comes anyway."},
 	"plan.episode": {says: "A label that stored scenarios may have. It has no effect."},
-	"plan.postpones": {says: "If this step or the end of its `for` is late, so are all later steps. With `--as-nacos`, " +
-		"they then [wait for a restart](scenarios.md#one-node-at-a-time)."},
+	"plan.postpones": {says: "If this step is late, so are all later ones. They also " +
+		"[wait for its restart](scenarios.md#one-node-at-a-time)."},
 	"plan.fault":      {required: true, says: "The fault."},
 	"plan.fault.kind": {required: true, values: spelled(run.Kinds()...), says: "It decides which other fields apply."},
 	"plan.fault.on":   {says: "The roles of the targets, or the clients of an operation, such as `e1`."},
-	"plan.fault.gap": {says: "With `for`, the fault hits its targets [one at a time](scenarios.md#one-node-at-a-time), " +
-		"in the order of `on`, with this pause between them."},
+	"plan.fault.gap": {says: "The pause between two targets, which the fault then hits " +
+		"[one at a time](scenarios.md#one-node-at-a-time)."},
 	"plan.fault.for": {says: "How long the fault lasts. muster then undoes [this fault and no other]" +
 		"(scenarios.md#how-long-a-fault-lasts). It may also stand beside `at`."},
 	"plan.fault.id": {says: "A name for `undoes`."},

@@ -57,11 +57,14 @@ func writeSection(page *strings.Builder, title string, fields []field) {
 		page.WriteString(markdown.Row(name, f.describe(), says))
 	}
 	for _, f := range fields {
-		if f.element().Kind() == reflect.Struct && f.path != zoneLimits {
+		if f.element().Kind() == reflect.Struct && !f.isByZone() {
 			writeSection(page, "`"+f.path+"`", fieldsOf(f.element(), f.path))
 		}
 	}
 }
+
+// isByZone reports whether the field repeats other fields for each zone. Its description has an example instead.
+func (f field) isByZone() bool { return f.path == "zone_objectives" || f.path == "load.zones" }
 
 // describe returns the values that a field accepts.
 func (f field) describe() string {
@@ -69,8 +72,8 @@ func (f field) describe() string {
 	anchor := "(#" + strings.ReplaceAll(f.path, ".", "") + ")"
 	isList := f.typ.Kind() == reflect.Slice
 	switch element := f.element(); {
-	case f.path == zoneLimits:
-		return "object"
+	case f.isByZone():
+		return "object by zone"
 	case element.Kind() == reflect.Struct && isList:
 		return "list of [objects]" + anchor
 	case element.Kind() == reflect.Struct:

@@ -79,6 +79,9 @@ func (s *script) statement(statement *syntax.Stmt) {
 	case *syntax.CallExpr:
 		s.call(command, statement.Redirs)
 	case *syntax.DeclClause:
+		for _, assignment := range command.Assigns { // those before the keyword
+			s.assign(assignment, false)
+		}
 		for _, assignment := range command.Args {
 			s.assign(assignment, command.Variant.Value == "export")
 		}
