@@ -103,7 +103,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	text := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
 		slices.Concat(failed, doubtful, good), "run", notes)
 	if reviewed != nil {
-		text = reviewed.markdown() + text
+		text = reviewed.markdown() + text + cell(strings.Join(strings.Fields(imitationLines(results)), " ")) + "\n\n"
 	}
 	_, err = io.WriteString(w, bounded(text+end, codeSpan(IndexFile)+" lists all runs."))
 	return err

@@ -123,7 +123,7 @@ func (r Result) wholeBrief(maxHarms int) brief.Brief {
 			})
 		} else {
 			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)),
+				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)), IsGood: isMet,
 			})
 		}
 	}

@@ -17,7 +17,9 @@ type review struct {
 	Heading string
 	// Answer counts the scenarios that meet all their objectives.
 	Answer, Mood string
-	Columns      []studyColumn
+	// Legend says what the clusters were, and what the signs mean.
+	Legend  string
+	Columns []studyColumn
 	// Rows has one for each scenario, followed by one for each of its zones.
 	Rows []reviewRow
 	// Findings has a paragraph on the objectives of each scenario. Checks has those on muster's own checks.
@@ -56,16 +58,14 @@ func newReview(results []Result, linkOf func(Result) string) (_ *review, others 
 	for _, figure := range figures {
 		v.Columns = append(v.Columns, studyColumn{string(figure), limits[figure]})
 	}
+	v.Legend = reviewLegend(reviewed)
 	outcomes := map[verdict.Outcome]int{}
 	for _, g := range all {
 		c := combination{results: g.results}
 		for _, zone := range append([]string{""}, run.Zones(g.results[0].Run.Machines)...) {
 			row := reviewRow{Name: cmp.Or(zone, g.title()), IsZone: zone != ""}
-			for _, name := range figures {
-				if row.IsZone {
-					name = name.In(zone)
-				}
-				row.Cells = append(row.Cells, reviewCell(c.overSeeds(name), limits[name] == "", linkOf))
+			for _, figure := range figures {
+				row.Cells = append(row.Cells, c.reviewCell(figure, zone, limits[figure] == "", linkOf))
 			}
 			v.Rows = append(v.Rows, row)
 		}
@@ -129,146 +129,40 @@ func figuresWithLimits(results []Result) (figures []verdict.Property, limits map
 
 func limitText(o *verdict.Objective) string { return "limit " + verdict.FormatImpact(o.Limit, o.Unit) }
 
-// reviewCell returns the worst value of a figure, and the outcome of its objective if it has one.
-func reviewCell(o overSeeds, needsLimit bool, linkOf func(Result) string) studyCell {
-	text := "–"
-	if len(o.measured) > 0 || o.objective != nil {
-		text = o.parts(false)[0]
+// reviewLegend returns review.Legend.
+func reviewLegend(results []Result) (legend string) {
+	var zones []string
+	for _, r := range results {
+		for _, zone := range run.Zones(r.Run.Machines) {
+			nodes := slices.DeleteFunc(r.Run.Nodes(), func(node string) bool { return r.Run.ZoneOf(node) != zone })
+			if text := zone + " has " + strings.Join(nodes, ", ") + "; "; !slices.Contains(zones, text) {
+				zones = append(zones, text)
+			}
+		}
 	}
-	if needsLimit && o.objective != nil {
-		text += " (" + limitText(o.objective) + ")"
-	}
-	return studyCell{text, o.mood(), linkOf(o.worstRun)}
+	return strings.Join(zones, "") + "✓ is met, ✗ missed and ? undecided; ≥ marks a lower bound."
 }
 
-// finding says how a scenario did against its objectives, and returns the worst of their outcomes.
-func (g group) finding() (text string, outcome verdict.Outcome) {
-	var missed, undecided []verdict.Verdict
-	var seeds []string
-	all := 0
-	for _, name := range g.properties() {
-		o := combination{results: g.results}.overSeeds(name)
-		if o.objective == nil {
-			continue
-		}
-		all++
-		switch v, _ := o.worstRun.verdict(name); o.outcome() {
-		case verdict.Violated:
-			missed = append(missed, v)
-			seeds = append(seeds, o.worstRun.Seed())
-		case verdict.Undecided:
-			undecided = append(undecided, g.firstUndecided(name))
-		}
+// reviewCell returns the worst value of a figure in a zone, or with "" in the whole cluster. It has the outcome of its
+// own objective, and is marked as missed if it exceeds the limit for the whole cluster.
+func (c combination) reviewCell(
+	figure verdict.Property, zone string, lacksLimit bool, linkOf func(Result) string,
+) studyCell {
+	whole := c.overSeeds(figure)
+	o := whole
+	if zone != "" {
+		o = c.overSeeds(figure.In(zone))
 	}
-	of := words.Counted(all, "objective")
+	cell := studyCell{o.parts(false)[0], o.mood(), linkOf(o.worstRun)}
 	switch {
-	case len(missed) > 0:
-		at := furthest(missed)
-		text = fmt.Sprintf("%s misses %d of %s. The worst is %s", g.title(), len(missed), of, missed[at].Property)
-		if len(g.results) > 1 {
-			text += " with seed " + seeds[at]
-		}
-		if worst := missed[at].Objective.Measured; worst != nil && worst.Worst != nil {
-			text += ": " + worst.Worst.Text
-		}
-		outcome = verdict.Violated
-	case len(undecided) > 0:
-		text = fmt.Sprintf("%s meets %d of %s", g.title(), all-len(undecided), of)
-		outcome = verdict.Undecided
-	default:
-		text = g.title() + " meets all its objectives"
-		outcome = verdict.Holds
+	case o.objective != nil && (lacksLimit || zone != ""):
+		cell.Text += " (" + limitText(o.objective) + ")"
+	case o.objective != nil:
+	case whole.objective == nil, len(o.measured) == 0:
+		cell.Text = "–"
+	case o.worst().Value > whole.objective.Limit:
+		cell.Text = symbol(verdict.Violated) + " " + cell.Text
+		cell.Mood = whole.mood()
 	}
-	sentences := append([]string{text}, timersBehind(missed)...)
-	for _, v := range undecided {
-		sentences = append(sentences, fmt.Sprintf("%s is undecided: %s", v.Property, v.Reason))
-	}
-	return strings.Join(sentences, ". ") + ".", outcome
-}
-
-// firstUndecided returns the first verdict on an objective that does not hold.
-func (g group) firstUndecided(name verdict.Property) verdict.Verdict {
-	for _, r := range g.results {
-		if v, found := r.verdict(name); found && v.Outcome != verdict.Holds {
-			return v
-		}
-	}
-	return verdict.Verdict{Property: name, Reason: "only some runs have this objective"}
-}
-
-// furthest returns the index of the missed objective whose time exceeds its limit by most. Counts come last.
-func furthest(missed []verdict.Verdict) (at int) {
-	excess := func(v verdict.Verdict) float64 {
-		if o := v.Objective; o.Unit == verdict.UnitTime && o.Measured != nil {
-			return verdict.Rank(*o.Measured) - o.Limit
-		}
-		return 0
-	}
-	for i, v := range missed {
-		if excess(v) > excess(missed[at]) {
-			at = i
-		}
-	}
-	return at
-}
-
-// timersBehind returns a sentence for each timer that the nodes logged with the worst cases of some objectives.
-func timersBehind(missed []verdict.Verdict) (sentences []string) {
-	var timers []verdict.Timer
-	names := map[string][]string{}
-	for _, v := range missed {
-		if m := v.Objective.Measured; m != nil && m.Timer != nil {
-			if names[m.Timer.Setting] == nil {
-				timers = append(timers, *m.Timer)
-			}
-			names[m.Timer.Setting] = append(names[m.Timer.Setting], string(v.Property))
-		}
-	}
-	for _, t := range timers {
-		sentences = append(sentences, fmt.Sprintf("For %s, %s", words.ListOf(names[t.Setting]), t))
-	}
-	return sentences
-}
-
-// The sorts of unexpected verdicts on properties, the worst first.
-var checkSorts = []string{
-	"violates", "exceeds only muster's default time limits for", "has the server's known failures in",
-	"is undecided on",
-}
-
-// ownChecks says what the group's runs showed besides their objectives, or returns "".
-func (g group) ownChecks() string {
-	var clauses []string
-	sorted := make([][]string, len(checkSorts))
-	for _, name := range g.properties() {
-		worst := len(checkSorts)
-		for _, r := range g.results {
-			if v, found := r.verdict(name); found && v.Objective == nil && (!v.AsExpected() || v.Known) {
-				worst = min(worst, checkSortOf(v))
-			}
-		}
-		if worst < len(checkSorts) {
-			sorted[worst] = append(sorted[worst], name.Described())
-		}
-	}
-	for at, names := range sorted {
-		if len(names) > 0 {
-			clauses = append(clauses, checkSorts[at]+" "+words.ListOf(names))
-		}
-	}
-	if at := slices.IndexFunc(g.results, Result.cutShort); at >= 0 {
-		clauses = append(clauses, "ended early: "+g.results[at].EndedEarly())
-	}
-	return strings.Join(clauses, "; ")
-}
-
-// checkSortOf returns an index of checkSorts.
-func checkSortOf(v verdict.Verdict) int {
-	isBeyondDefault := func(i verdict.Incident) bool {
-		return i.Known != "" || i.Kind == verdict.Late && i.Bound != nil && i.Bound.Origin == verdict.OriginDefault
-	}
-	isWorse := func(i verdict.Incident) bool { return !isBeyondDefault(i) }
-	onlyLate := len(v.Incidents) > 0 && !slices.ContainsFunc(v.Incidents, isWorse)
-	isUndecided := v.Outcome == verdict.Undecided && !v.Known
-	return slices.Index([]bool{!onlyLate && !v.Known && !isUndecided, onlyLate && !v.Known, v.Known, isUndecided}, true)
+	return cell
 }

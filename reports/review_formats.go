@@ -19,9 +19,10 @@ func (v *review) text(colour bool) string {
 		for to > from+1 && text.LongestLineLen(v.table(from, to, colour)) > words.Width {
 			to--
 		}
-		out += v.table(from, to, colour) + "\n\n"
+		out += v.table(from, to, colour) + "\n"
 		from = to
 	}
+	out += words.Paragraph(escaped(v.Legend)) + "\n"
 	list := func(items []string) {
 		for _, item := range items {
 			out += strings.Join(words.Hanging("- ", escaped(item), words.Width), "\n") + "\n"
@@ -87,7 +88,7 @@ func (v *review) markdown() string {
 		}
 		out += markdown.Row(row...)
 	}
-	out += "\n" + markdownList(v.Findings)
+	out += "\n" + cell(v.Legend) + "\n\n" + markdownList(v.Findings)
 	if len(v.Checks) > 0 {
 		out += checksHeading + ":\n\n" + markdownList(v.Checks)
 	}

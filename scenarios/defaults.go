@@ -277,7 +277,7 @@ func (r Role) number(prefix string) int {
 
 // fillLoad fills in the load's fields, apart from those of fillTimes. given reports whether the file sets one.
 func (s *Scenario) fillLoad(given func(field string) bool) {
-	l, zones := &s.Load, max(len(s.Cluster.Zones), 1)
+	l, zones := &s.Load, max(len(s.loadWithZones().Zones), 1)
 	o := s.loosestObjectives()
 	s.open.deaths = cmp.Or(o.DeadListed, o.DeadHealthy) != nil && !given("silences") && !s.Applications.Any()
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.Shares() &&

@@ -185,7 +185,7 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 			e.progress.Waited += tick
 			continue
 		}
-		late := e.stage.Now() - e.draw(done+1, step) - e.planDelay()
+		late := e.stage.Now() - e.draw(done+1, step) - e.planDelay() + e.progress.Waited
 		if err := e.inject(ctx, done+1, step.Fault); err != nil {
 			return err
 		}

@@ -22,7 +22,11 @@ func takesGap(kind run.Fault) bool {
 
 // turnsOf returns the targets of a fault with a Gap, in order.
 func (s Scenario) turnsOf(f Fault) (targets []Role) {
-	for _, role := range s.Cluster.nodeRoles(f.On) {
+	roles := f.On
+	if f.Kind.Fault().Split != run.SplitZone { // that fault takes a zone as a whole
+		roles = s.Cluster.nodeRoles(f.On)
+	}
+	for _, role := range roles {
 		if role != All {
 			targets = append(targets, role)
 			continue
@@ -56,10 +60,10 @@ func (s Scenario) inTurns() (plan Plan) {
 }
 
 // gapProblems returns what is wrong with the Fault.Gap of a written plan.
-func (s Scenario) gapProblems() (wrong []problem) {
+func (s Scenario) gapProblems(given func(field string) bool) (wrong []problem) {
 	for i, step := range s.Plan {
 		f := step.Fault
-		if f.Gap == 0 || !f.Kind.Known() {
+		if !given(fmt.Sprintf("plan[%d].fault.gap", i)) || !f.Kind.Known() {
 			continue
 		}
 		complain := func(format string, arguments ...any) {
@@ -71,7 +75,7 @@ func (s Scenario) gapProblems() (wrong []problem) {
 		switch length := float64(len(s.turnsOf(f))) * float64(f.For+f.Gap); {
 		case !takesGap(f.Kind.Fault()):
 			complain("%s takes no gap; a rolling restart is {kind: terminate, on: [all], for: 5s, gap: 20s}", f.Kind)
-		case f.Gap < 0:
+		case f.Gap <= 0:
 			complain("gap must be above 0, got %v", f.Gap)
 		case f.For <= 0:
 			complain("gap needs for, which says how long the fault lasts at each target")
@@ -79,6 +83,8 @@ func (s Scenario) gapProblems() (wrong []problem) {
 			complain("a fault with gap cannot have within or id; write a step for each target")
 		case group >= 0:
 			complain("the role %s has no order; name each machine, as in on: [n2, n3, n1]", f.On[group])
+		case given("lasts") && float64(step.At-f.Gap)+length >= float64(s.Lasts):
+			complain("the turns outlast the run, which lasts %v; omit lasts", s.Lasts)
 		case length >= longestRun:
 			complain("the turns outlast the longest run, which is %s", inDays(time.Duration(longestRun)))
 		}

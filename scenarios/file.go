@@ -198,7 +198,7 @@ func (s *Scenario) derive(given func(field string) bool, isComplete bool) []prob
 	if beyond := s.limitProblems(); len(beyond) > 0 {
 		return beyond
 	}
-	if wrong := slices.Concat(s.sumUpZones(given), s.gapProblems()); len(wrong) > 0 {
+	if wrong := slices.Concat(s.sumUpZones(given, isComplete), s.gapProblems(given)); len(wrong) > 0 {
 		return wrong
 	}
 	if slices.ContainsFunc(s.Plan, func(step Step) bool { return step.Fault.For != 0 }) {

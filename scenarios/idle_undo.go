@@ -3,6 +3,7 @@ package scenarios
 import (
 	"fmt"
 	"iter"
+	"reflect"
 	"slices"
 
 	"muster/model/run"
@@ -90,17 +91,28 @@ func (p Plan) undoneTwice() iter.Seq2[int, int] {
 	}
 }
 
-// idleUndo refuses the first step of a user's plan that only undoes, although no earlier step is of a kind that it
-// undoes. Its run could never pass.
+// idleUndo refuses the first step of a user's plan that only undoes, although no earlier fault that it undoes can
+// be in force at its targets. Its run could never pass.
 func (s Scenario) idleUndo() []problem {
 	if s.IsBuiltIn() || s.IsReproducer() {
 		return nil
 	}
 	plan := s.WrittenPlan()
+	var open []Fault
 	for i, step := range plan {
 		f := step.Fault
-		isUndone := func(earlier Step) bool { return f.takesBack(earlier.Fault) || f.bootsAfterExit(earlier.Fault) }
-		if !undoesOnly(f.Kind) || f.Optional || slices.ContainsFunc(plan[:i], isUndone) {
+		isUndone := func(earlier Fault) bool {
+			return f.mayMeet(earlier) && (f.takesBack(earlier) || f.bootsAfterExit(earlier))
+		}
+		hasUse := !undoesOnly(f.Kind) || f.Optional || slices.ContainsFunc(open, isUndone)
+		open = slices.DeleteFunc(open, func(earlier Fault) bool {
+			isSurelyNamed := len(earlier.On) > 0 && forAll(f.On, Role.isFixed) && len(f.On) > 0
+			return isSurelyNamed && f.takesBack(earlier) && f.covers(earlier) && !earlier.Kind.MayCauseExit()
+		})
+		if !slices.ContainsFunc(open, func(other Fault) bool { return reflect.DeepEqual(other, f) }) {
+			open = append(open, f)
+		}
+		if hasUse {
 			continue
 		}
 		remedy := "put the fault before it"

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/facts"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
@@ -75,12 +77,16 @@ type death struct {
 // wantedDeaths returns the deaths that the objectives on dead instances need: one during each fault, and for a cut one
 // in each zone. The client of a stopped node is preferred, because only that node could notice its death.
 func (s Scenario) wantedDeaths() (all []death) {
+	var postponed time.Duration
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind
+		if s.Cluster.AsNacos && step.Postpones && kind.Has(run.Boots) {
+			postponed += facts.NacosRestart
+		}
 		if kind.Ends() || kind.Harmless() {
 			continue
 		}
-		d := death{at: step.At, isFlexible: true}
+		d := death{at: cmp.Or(step.At, 2*warmUp) + postponed, isFlexible: true}
 		if until, stays := s.undoneAt(i); kind.Lasts() && (stays || until > step.At+2*time.Second) {
 			d.at += time.Second
 		}
@@ -123,7 +129,7 @@ func (s Scenario) deaths() (silences []model.Silence) {
 	zoneOf := func(client int) string { return s.Cluster.zoneOf(run.Machine{Name: NodeName(homes[client] + 1)}) }
 	var candidates []int
 	for client := range homes {
-		if living[zoneOf(client)]++; client >= spared && client < len(homes)-load.Leaving {
+		if living[zoneOf(client)]++; client >= spared {
 			candidates = append(candidates, client)
 		}
 	}

@@ -27,7 +27,7 @@ func TestEachZoneHasClientsOfEachKind(t *testing.T) {
 		}
 		for subscriber, home := range p.Subscribers {
 			for client := subscriber % l.EphemeralServices; client < len(p.Ephemeral); client += l.EphemeralServices {
-				assert.NotEqual(t, home < 3, p.Ephemeral[client] < 3, "s%d depends only on the other zone", subscriber+1)
+				assert.NotEqual(t, home < 3, p.Ephemeral[client] < 3, "the service of s%d", subscriber+1)
 			}
 		}
 	}
@@ -54,9 +54,20 @@ func TestAClientDiesInEachFault(t *testing.T) {
 		assert.Contains(t, want.nodes, homes[s.Load.Silences[i].Client-1])
 	}
 
-	drawn := resolved(t, filled(t, "objectives: {dead_listed: 1m}\ndraw: {from: 15s, until: 40s, kinds: [kill]}"), 1).Scenario()
+	s = filled(t, "objectives: {dead_listed: 1m}\ndraw: {from: 15s, until: 40s, kinds: [kill]}")
+	drawn := resolved(t, s, 1).Scenario()
 	assert.NotEmpty(t, drawn.Load.Silences)
 	assert.InDelta(t, drawn.Plan[0].At, drawn.Load.Silences[0].From, float64(time.Second))
+}
+
+func TestDeathsFollowPostponedSteps(t *testing.T) {
+	s := filled(t, "objectives: {dead_listed: 1m}\n"+
+		"plan: [{at: 30s, for: 5s, gap: 5s, kind: kill, on: all, postpones: true}]")
+	s.Cluster.AsNacos = true
+	_, steps := played(t, s, 1)
+	for i, stop := range slices.DeleteFunc(steps, run.Injection.Ends) {
+		assert.Equal(t, stop.At+time.Second, resolved(t, s, 1).Scenario().Load.Silences[i].From)
+	}
 }
 
 func TestAFaultWithAGapRollsOverItsTargets(t *testing.T) {
@@ -82,16 +93,20 @@ func TestStepsWaitForSlowRestartsOnlyIfTheFileAllowsIt(t *testing.T) {
 
 func TestMistakesWithZonesAndGaps(t *testing.T) {
 	for text, want := range map[string]string{
-		"load: {zones: {wets: {subscribers: 1}}}":                     `unknown zone "wets"`,
-		"load: {subscribers: 3, zones: {west: {subscribers: 1}}}":     "subscribers is 3, but load.zones has 1",
-		"load: {zones: {west: {subscribers: -1}}}":                    "must be 0 or more",
-		"plan: []\nzone_objectives: {north: {write_outage: 1s}}":      `unknown zone "north"`,
-		"plan: []\nzone_objectives: {west: {elections: 1}}":           "move it to objectives",
-		planOf("9s terminate, on: all, gap: 5s"):                      "gap needs for",
-		planOf("9s terminate, on: followers, for: 1s, gap: 5s"):       "followers has no order",
-		planOf("9s partition, sides: [[n1], [n2]], for: 1s, gap: 5s"): "partition takes no gap",
-		planOf("9s rolling-restart, on: all"):                         "give a fault a gap",
-		planOf("9s terminate, on: all, for: 1s, gap: 200h"):           "outlast the longest run",
+		"load: {zones: {wets: {subscribers: 1}}}":                               `unknown zone "wets"`,
+		"load: {subscribers: 3, zones: {west: {subscribers: 1}}}":               "is 3, but load.zones has 1",
+		"load: {zones: {west: {subscribers: -1}}}":                              "must be 0 or more",
+		"plan: []\nzone_objectives: {north: {write_outage: 1s}}":                `unknown zone "north"`,
+		"plan: []\nzone_objectives: {west: {elections: 1}}":                     "move it to objectives",
+		planOf("9s terminate, on: all, gap: 5s"):                                "gap needs for",
+		planOf("9s terminate, on: followers, for: 1s, gap: 5s"):                 "followers has no order",
+		planOf("9s partition, sides: [[n1], [n2]], for: 1s, gap: 5s"):           "partition takes no gap",
+		planOf("9s terminate, on: all, for: 1s, gap: 0s"):                       "gap must be above 0",
+		planOf("9s kill, on: n1", "12s restart, on: n2"):                        "step 2: restart has nothing to undo",
+		planOf("9s kill, on: n1", "12s restart, on: n1", "15s restart, on: n1"): "step 3: restart has nothing",
+		"load: {zones: {west: {subscribers: 0}}}":                               "no zone has any clients",
+		planOf("9s rolling-restart, on: all"):                                   "give a fault a gap",
+		planOf("9s terminate, on: all, for: 1s, gap: 200h"):                     "outlast the longest run",
 	} {
 		_, err := decodeFile("own.yaml", []byte(twoZones+text))
 		assert.ErrorContains(t, err, want, text)

@@ -44,8 +44,7 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 		return Resolved{}, fmt.Errorf("%s has cluster.settings_file, which only the commands and package simtest "+
 			"read; put its settings into Cluster.Settings", s.Name)
 	}
-	lacksDeaths := s.Draw != nil && s.open.deaths
-	if s = s.withDrawnPlan(seed); lacksDeaths {
+	if s = s.withDrawnPlan(seed); s.open.deaths { // only now are the faults and the system known
 		s.Load.Silences = s.deaths()
 	}
 	s, phase := s.inPhase(seed)

@@ -21,18 +21,20 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 	if !e.scenario.Cluster.AsNacos || !record.Kind.Ends() || record.Kind.IsOperation() {
 		return nil
 	}
+	steps := e.scenario.Plan[len(e.plan.Injections):]
 	var ready time.Duration
 	for i, s := range append(slices.Clone(e.plan.Injections), *record) {
 		switch {
 		case s.Skipped != "", s.Kind.IsOperation():
 		case s.Kind.Stops() && e.hasApplications() && !facts.HitsNode(e.run, s):
 		case s.Kind.Lasts() && s.Until == 0 && !slices.Contains(undone, i+1):
-			return nil
+			if !steps[0].Postpones {
+				return nil
+			}
 		case s.Kind.Has(run.Boots) && facts.HitsNode(e.run, s):
 			ready = cmp.Or(s.Began, s.At) + facts.NacosRestart
 		}
 	}
-	steps := e.scenario.Plan[len(e.plan.Injections):]
 	delaysNext := len(steps) > 1 && steps[1].At+max(e.planDelay(), e.lateness()) < ready
 	if ready <= record.At || delaysNext && !steps[0].Postpones {
 		return nil

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -107,6 +108,11 @@ func (d Deployment) Distances(machines []run.Machine) (all []Distance) {
 func (s Scenario) loadWithZones() model.Load {
 	l := s.Load
 	l.Zones = nil
+	if len(s.Cluster.Zones) == 0 && s.HasObjectives() && slices.Contains(s.Plan.needs(), run.NeedsZones) {
+		for node := range s.Cluster.Nodes { // any of them may be cut off with its clients
+			l.Zones = append(l.Zones, model.ZoneLoad{Nodes: []int{node}})
+		}
+	}
 	for _, zone := range s.Cluster.Zones {
 		own := model.ZoneLoad{Name: zone.Name}
 		if at := slices.IndexFunc(s.Load.Zones, func(z model.ZoneLoad) bool { return z.Name == zone.Name }); at >= 0 {
@@ -123,8 +129,12 @@ func (s Scenario) loadWithZones() model.Load {
 }
 
 // sumUpZones gives the load the sums of its zones' clients. It returns the fields that the file sets to other values.
-func (s *Scenario) sumUpZones(given func(field string) bool) (wrong []problem) {
+// In a reproducer, the totals stand: fitting or shrinking may have changed them.
+func (s *Scenario) sumUpZones(given func(field string) bool, isComplete bool) (wrong []problem) {
 	l, sums := &s.Load, s.Load.InZones()
+	if len(l.Zones) > 0 && sums == (model.ZoneClients{}) {
+		return []problem{{"load.zones", errors.New("no zone has any clients; give some zones their numbers")}}
+	}
 	for _, kind := range []struct {
 		key   string
 		total *int
@@ -136,9 +146,10 @@ func (s *Scenario) sumUpZones(given func(field string) bool) (wrong []problem) {
 	} {
 		switch {
 		case kind.sum <= 0:
+		case isComplete && s.Seed != nil:
 		case !given("load." + kind.key):
 			*kind.total = kind.sum
-		case *kind.total != kind.sum && !s.IsReproducer():
+		case *kind.total != kind.sum:
 			wrong = append(wrong, problem{"load." + kind.key, fmt.Errorf(
 				"%s is %d, but load.zones has %d of them; remove this field", kind.key, *kind.total, kind.sum)})
 		}
@@ -246,6 +257,11 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 		field, n := fmt.Sprintf("load.zones[%d]", i), zone.Clients
 		if once(field, zone.Name, loaded); min(n.Ephemeral, n.Persistent, n.Subscribers) < 0 {
 			complain(field, "the numbers of clients must be 0 or more")
+		}
+	}
+	for _, zone := range s.loadWithZones().Zones {
+		if len(zone.Nodes) == 0 && zone.Clients != (model.ZoneClients{}) {
+			complain("load.zones", "the zone %s has only spares, so no client can begin there", zone.Name)
 		}
 	}
 	for i, zone := range s.ZoneObjectives {

@@ -85,7 +85,11 @@ type Unjudged struct {
 func (u *Unjudged) String() string {
 	var calls, clauses []string
 	for _, failed := range u.Failed {
-		calls = append(calls, failed.Title())
+		if failed.Count == 0 {
+			calls = append(calls, "test "+failed.Title())
+		} else {
+			calls = append(calls, failed.Title())
+		}
 	}
 	if len(calls) > 0 {
 		clauses = append(clauses, words.ListOf(calls)+" failed")

@@ -12,36 +12,31 @@ import (
 	"muster/model/words"
 )
 
-// This file finds the objectives that look met only because nobody tried: a zone lacks clients, or a fault a death.
+// This file finds the objectives that look met only because nobody tried: a side lacks clients, or a fault a death.
 
 // evidenceFunc says what a run lacks to show that an impact is low.
 type evidenceFunc func(history.Input, *verdict.Impact) conclude.Doubt
 
-// zonesWithout returns the zones that count for an impact and have none of some clients.
-func zonesWithout(in history.Input, i *verdict.Impact, clients []string) []string {
+// lacksClients reports a side that counts for an impact, and has none of some clients. noun is what they did.
+func lacksClients(in history.Input, i *verdict.Impact, clients []string, noun string) conclude.Doubt {
 	p := placesOf(in)
-	var zones []string
+	hasClients := map[string]bool{}
+	for _, client := range clients {
+		hasClients[p.sides[p.machines[client].Name]] = true
+	}
 	for _, node := range in.FirstMembers() {
-		if zone := p.zoneOf(node); zone != "" && p.counts(node, i) {
-			zones = append(zones, zone)
+		machine, isKnown := p.beside[node]
+		if isKnown && p.counts(node, i) && !hasClients[p.sides[machine]] && !in.HasApplications() {
+			return conclude.Doubtf(verdict.CauseNothingToJudge, "no client %s made a %s; to decide it, give each "+
+				"side such clients, or limit the objective with zone_objectives", p.clientsOf(machine), noun)
 		}
 	}
-	return slices.DeleteFunc(words.SortedNames(zones), func(zone string) bool {
-		return slices.ContainsFunc(clients, func(client string) bool { return p.zoneOf(client) == zone })
-	})
+	return conclude.Doubt{}
 }
 
-func lacksClients(zones []string, noun string) conclude.Doubt {
-	if len(zones) == 0 {
-		return conclude.Doubt{}
-	}
-	return conclude.Doubtf(verdict.CauseNothingToJudge, "no client in %s made a %s; to decide it, give each zone such "+
-		"clients in load.zones, or limit the objective with zone_objectives", words.ListOf(zones), noun)
-}
-
-// callersInEachZone requires that each zone has made calls on every path on which some kinds of calls were made. An
+// callersOnEachSide requires that each side has made calls on every path on which some kinds of calls were made. An
 // impact of one zone needs only that zone's own paths.
-func callersInEachZone(kinds ...facts.Kind) evidenceFunc {
+func callersOnEachSide(kinds ...facts.Kind) evidenceFunc {
 	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
 		byKind := callsByKind(in, i, kinds)
 		for _, row := range account.Rows {
@@ -53,32 +48,29 @@ func callersInEachZone(kinds ...facts.Kind) evidenceFunc {
 					}
 				}
 			}
-			if zones := zonesWithout(in, i, callers); len(callers) > 0 && len(zones) > 0 {
-				return lacksClients(zones, nounOf(row))
+			if why := lacksClients(in, i, callers, nounOf(row)); len(callers) > 0 && why.Exists() {
+				return why
 			}
 		}
 		return conclude.Doubt{}
 	}
 }
 
-// receiversInEachZone requires that a client in each zone has looked up or subscribed to an ephemeral service.
-func receiversInEachZone(in history.Input, i *verdict.Impact) conclude.Doubt {
-	if in.HasApplications() {
-		return conclude.Doubt{}
-	}
+// receiversOnEachSide requires that a client on each side has looked up or subscribed to an ephemeral service.
+func receiversOnEachSide(in history.Input, i *verdict.Impact) conclude.Doubt {
 	var receivers []string
 	for _, v := range in.Record(true).Views {
 		if v.Received() {
 			receivers = append(receivers, v.Client)
 		}
 	}
-	return lacksClients(zonesWithout(in, i, receivers), "look-up or a subscription")
+	return lacksClients(in, i, receivers, "look-up or a subscription")
 }
 
 // deathsInEachFault requires a client that died during each fault, or was still listed when it began. A cut needs one
 // in each zone that has ephemeral instances. The deaths of applications are themselves steps of the plan.
 func deathsInEachFault(in history.Input, _ *verdict.Impact) conclude.Doubt {
-	const advice = "to decide it, leave out load.silences and raise load.ephemeral_clients, or add a silence"
+	const advice = "to decide it, add such a death to load.silences, or raise load.ephemeral_clients without that field"
 	lists, p := Followed(in), placesOf(in)
 	if in.HasApplications() || lists.ServersDown > 0 && len(lists.Owners) == 0 {
 		return conclude.Doubt{}

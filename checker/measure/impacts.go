@@ -82,10 +82,10 @@ var ImpactKinds = []impactKind{
 
 // evidence holds what an impact needs besides a value, for its objective to be met.
 var evidence = map[verdict.Property]evidenceFunc{
-	"dead_listed": deathsInEachFault, "dead_healthy": deathsInEachFault, "empty_lists": receiversInEachZone,
-	"write_outage": callersInEachZone(writeKinds...), "write_latency": callersInEachZone(writeKinds...),
-	"read_outage": callersInEachZone(facts.Reads...), "read_latency": callersInEachZone(facts.Reads...),
-	"failed_calls": callersInEachZone(facts.Kinds...), "failed_heartbeats": callersInEachZone(facts.Heartbeat),
+	"dead_listed": deathsInEachFault, "dead_healthy": deathsInEachFault, "empty_lists": receiversOnEachSide,
+	"write_outage": callersOnEachSide(writeKinds...), "write_latency": callersOnEachSide(writeKinds...),
+	"read_outage": callersOnEachSide(facts.Reads...), "read_latency": callersOnEachSide(facts.Reads...),
+	"failed_calls": callersOnEachSide(facts.Kinds...), "failed_heartbeats": callersOnEachSide(facts.Heartbeat),
 }
 
 // OfWholeCluster are the impacts that no zone has on its own.
@@ -148,6 +148,9 @@ func impactsOf(whole history.Input, outages []account.Outage) (all []verdict.Imp
 		if impact, why := kind.of(whole, name); !why.Exists() {
 			isExcused := !isStuck && slices.Contains(ofOutages, kind.Name) // by a known failure
 			impact.NeverRecovered = impact.NeverRecovered && !isExcused
+			if needs := evidence[kind.Name]; needs != nil && name != kind.Name { // a review shows it without a verdict
+				impact.AtLeast = impact.AtLeast || needs(whole.Measured(), &impact).Exists()
+			}
 			all = append(all, impact)
 		}
 	}

@@ -51,7 +51,7 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 		calls := countedIn(in.Whole())
 		ofClients := selected(calls.all, func(o *model.Operation) bool {
 			row, hasRow := design.RowOf(&o.Invoked)
-			return hasRow && isMeant(row) && !isPoll(o) && !ofRollCall(o) && p.counts(o.Invoked.Client, i)
+			return hasRow && isMeant(row) && isOfLoad(o) && p.counts(o.Invoked.Client, i)
 		})
 		if len(ofClients) == 0 {
 			return noCalls(noun)
@@ -62,6 +62,9 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 				continue
 			}
 			for _, side := range p.bySide(calls.byRow[row], i) {
+				if !slices.ContainsFunc(side, isOfLoad) { // muster's own calls stay at one node
+					continue
+				}
 				for _, o := range finder.inCluster(row, side) {
 					raiseToOutage(i, o, p)
 				}
@@ -81,6 +84,8 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 	}
 }
 
+func isOfLoad(o *model.Operation) bool { return !isPoll(o) && !ofRollCall(o) }
+
 // raiseToOutage raises an impact to an outage of one side. One that never ended is the worst case, even if another was
 // longer.
 func raiseToOutage(i *verdict.Impact, o account.Outage, p *places) {
@@ -97,7 +102,7 @@ func raiseToOutage(i *verdict.Impact, o account.Outage, p *places) {
 	if o.IsPartial {
 		noun += " of the load"
 	}
-	noun = strings.TrimSpace(noun + " " + p.clientsOf(o.Troubled))
+	noun = strings.TrimSpace(noun + " " + p.clientsOf(o.Troubled[0].Invoked.Client))
 	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
 	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {
 		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)

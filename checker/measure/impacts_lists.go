@@ -72,6 +72,8 @@ func timerOf(in history.Input, l facts.Lapse) (found *verdict.Timer) {
 	seen := l.Span.To
 	if l.Flaw.HidesLive() {
 		seen = l.Span.From
+	} else if l.ToTheEnd {
+		return nil
 	}
 	before := facts.Span{From: seen - reach.Of(in).Load.ObserveInterval - 2*facts.Noticeable, To: seen}
 	for _, e := range timers {
@@ -104,6 +106,12 @@ func inLists(i *verdict.Impact, in history.Input) conclude.Doubt {
 				"and load.observe_interval or load.subscribers")
 	}
 	return conclude.Doubt{}
+}
+
+// hasPersistentLists reports whether a node that counts for an impact has listed persistent instances.
+func hasPersistentLists(in history.Input, i *verdict.Impact) bool {
+	p := placesOf(in)
+	return slices.ContainsFunc(in.Record(false).Views, func(v *facts.View) bool { return p.counts(v.Node, i) })
 }
 
 func nobodyDied(in history.Input) conclude.Doubt {
@@ -146,6 +154,10 @@ func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 	if lists.ServersDown+len(lists.Deaths)+lists.Deregistrations == 0 {
 		return cmp.Or(why, nobodyDied(in))
 	}
+	showsServers := lists.ServersDown > 0 && hasPersistentLists(in, i)
+	if why.Exists() && !showsServers {
+		return why
+	}
 	for _, l := range lists.DeadHealthy {
 		raiseTo(in, i, l, l.Since, "listed as healthy the dead or deregistered instance")
 	}
@@ -154,31 +166,42 @@ func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
 
 // unreachableListed measures for how long lists offered live instances behind a cut.
 func unreachableListed(in history.Input, i *verdict.Impact) conclude.Doubt {
-	lists, p := Followed(in), placesOf(in)
-	if len(p.beside) == 0 && !in.HasApplications() {
+	if len(placesOf(in).beside) == 0 && !in.HasApplications() {
 		return notMeasurable("all clients share one machine, so no cut can separate them; set cluster.zones")
 	}
 	if why := withLiveInstances(in, i); why.Exists() {
 		return why
 	}
+	type key struct{}
+	for _, l := range history.Cached(in, key{}, offeredBehindCuts) {
+		raiseTo(in, i, l, l.Span.From, "listed the unreachable instance")
+	}
+	return conclude.Doubt{}
+}
+
+// offeredBehindCuts returns the lapses of unreachableListed, in a fixed order.
+func offeredBehindCuts(in history.Input) (all []facts.Lapse) {
+	lists, p := Followed(in), placesOf(in)
+	if len(p.cuts) == 0 {
+		return nil
+	}
 	holders := holdersOf(in, lists.Held)
+	for _, ofService := range holders {
+		slices.SortFunc(ofService, func(a, b holder) int { return cmp.Compare(a.name, b.name) })
+	}
 	for _, id := range facts.SortedKeys(lists.Live, facts.CompareIDs) {
-		slices.SortFunc(holders[id.Service], func(a, b holder) int { return cmp.Compare(a.name, b.name) })
 		for _, h := range holders[id.Service] {
 			link := [2]string{cmp.Or(p.beside[h.name], p.machines[h.name].Name), p.machines[lists.Owners[id]].Name}
 			var periods []facts.Span
 			for _, live := range lists.Live[id] {
 				periods = append(periods, live.Within(p.cuts[link])...)
 			}
-			if len(periods) == 0 {
-				continue
-			}
-			for _, l := range h.offered(id, periods) {
-				raiseTo(in, i, l, l.Span.From, "listed the unreachable instance")
+			if len(periods) > 0 {
+				all = append(all, h.offered(id, periods)...)
 			}
 		}
 	}
-	return conclude.Doubt{}
+	return all
 }
 
 // liveWith measures a flaw of live instances. Only changeDelay counts the usual delay of a registration.
@@ -224,11 +247,11 @@ func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
 			if seen[v] = true; !placesOf(in).counts(v.Client, i) {
 				continue
 			}
+			count := &i.AtNodes
 			if v.Pushed() {
-				*i.AtSubscribers++
-			} else {
-				*i.AtNodes++
+				count = &i.AtSubscribers
 			}
+			*count = new(*cmp.Or(*count, new(0.0)) + 1)
 			i.Value++
 			if i.Worst == nil || v.Answered < i.Worst.T {
 				i.Worst = new(conclude.ViewEvidence(*v, l.ID, ""))
@@ -242,7 +265,7 @@ func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
 
 func changeDelay(in history.Input, i *verdict.Impact) conclude.Doubt {
 	why, persistent := inLists(i, in), in.Record(false)
-	if len(persistent.Views) > 0 {
+	if hasPersistentLists(in, i) {
 		why, i.AtNodes = conclude.Doubt{}, new(0.0)
 	}
 	if !why.Exists() && in.Record(true).AcknowledgedWrites()+persistent.AcknowledgedWrites() == 0 {

@@ -160,7 +160,8 @@ func (f *outageFinder) startOf(o account.Outage, calls []*model.Operation) time.
 	return o.From
 }
 
-// splitAtIdleRemedies divides an outage wherever nobody called for a long time in which a step ended.
+// splitAtIdleRemedies divides an outage wherever nobody called for a long time in which a step ended, and another
+// began. Without a new one, the next failure shows that the outage has lasted.
 func (f *outageFinder) splitAtIdleRemedies(o account.Outage) (parts []account.Outage) {
 	first := 0
 	from := o.From
@@ -168,7 +169,9 @@ func (f *outageFinder) splitAtIdleRemedies(o account.Outage) (parts []account.Ou
 	for i, call := range o.Troubled {
 		next, _ := slices.BinarySearch(f.remedies, tried)
 		hasRemedy := next < len(f.remedies) && f.remedies[next] < call.Invoked.T
-		if hasRemedy && call.Invoked.T-tried >= facts.LongOutage && i > first {
+		fault, _ := slices.BinarySearch(f.faults, tried)
+		hasFault := fault < len(f.faults) && f.faults[fault] <= call.Completed.T
+		if hasRemedy && hasFault && call.Invoked.T-tried >= facts.LongOutage && i > first {
 			part := f.outage(facts.Span{From: from, To: tried}, o.Troubled[first:i], false)
 			part.EndsUnseen = true
 			parts = append(parts, part)

@@ -101,24 +101,24 @@ func (p *places) bySide(calls []*model.Operation, i *verdict.Impact) (all [][]*m
 	return all
 }
 
-// clientsOf names the clients of one side, given their calls: "in west", "beside n2". It is empty if all clients share
-// a machine.
-func (p *places) clientsOf(calls []*model.Operation) string {
-	first := p.machines[calls[0].Invoked.Client]
+// clientsOf names the clients on the side of a machine or a client: "in west", "beside n2". It is empty if all clients
+// are on one side.
+func (p *places) clientsOf(name string) string {
+	own := p.machines[name]
 	var nodes []string
 	isWhole := true
 	for node, machine := range p.beside {
-		if p.sides[machine] == p.sides[first.Name] {
+		if p.sides[machine] == p.sides[own.Name] {
 			nodes = append(nodes, node)
-		} else if p.zoneOf(node) == first.Zone {
+		} else if p.zoneOf(node) == own.Zone {
 			isWhole = false
 		}
 	}
 	switch {
 	case !isWhole:
 		return "beside " + words.ListOf(words.SortedNames(nodes))
-	case first.Zone != "":
-		return "in " + first.Zone
+	case own.Zone != "":
+		return "in " + own.Zone
 	}
 	return ""
 }

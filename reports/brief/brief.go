@@ -61,7 +61,11 @@ const (
 )
 
 // Note is a short statement, with its reason if it has one.
-type Note struct{ Label, Text, Why string }
+type Note struct {
+	Label, Text, Why string
+	// IsGood is set for good news, such as an objective that is met.
+	IsGood bool
+}
 
 // Short returns the note without its reason.
 func (n Note) Short() string { return strings.TrimPrefix(n.Label+": "+n.Text, ": ") }

@@ -156,7 +156,9 @@ func newEphemeralClient(
 }
 
 // mayBeRestless is true for every other client of a zone. The zones get their clients in turn.
-func mayBeRestless(load model.Load, number int) bool { return (number-1)/max(len(load.Zones), 1)%2 == 1 }
+func mayBeRestless(load model.Load, number int) bool {
+	return (number-1)/max(len(load.Zones), 1)%2 == 1
+}
 
 // useFullHeartbeats makes the client stay, and describe its instances in every heartbeat. It does nothing unless the
 // client uses Nacos's HTTP API, or if something is to end its registration.
