@@ -241,10 +241,10 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 func TestTheManualsScenario(t *testing.T) {
 	manual, err := os.ReadFile("../docs/reference/scenarios.md")
 	require.NoError(t, err)
-	_, after, found := strings.Cut(string(manual), "```json\n")
+	_, after, found := strings.Cut(string(manual), "```yaml\ncluster:")
 	require.True(t, found)
 	shown, _, _ := strings.Cut(after, "```")
-	read, err := decodeFile("own.json", []byte(shown))
+	read, err := decodeFile("own.yaml", []byte("cluster:"+shown))
 	require.NoError(t, err)
 	require.Equal(t, []run.Kind{run.KindZone, run.KindHeal}, read[0].Plan.Kinds())
 }
