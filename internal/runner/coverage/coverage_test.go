@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -143,11 +145,9 @@ func TestAgreesWithGo(t *testing.T) {
 		byFile[file] = append(byFile[file], b)
 	}
 	var all, ran, compared, claimed, missed int
-	for _, line := range strings.Split(string(native), "\n") {
-		file, rest, _ := strings.Cut(line, ":")
-		var l0, c0, l1, c1, statements, count int
-		if fmt.Sscanf(rest, "%d.%d,%d.%d %d %d", &l0, &c0, &l1, &c1, &statements, &count); statements == 0 ||
-			byFile[file] == nil {
+	for _, block := range basicBlocks(t, string(native)) {
+		file, l0, c0, l1, c1, count := block.file, block.l0, block.c0, block.l1, block.c1, block.count
+		if byFile[file] == nil {
 			continue
 		}
 		all, ran = all+1, ran+count
@@ -167,6 +167,47 @@ func TestAgreesWithGo(t *testing.T) {
 	assert.Greater(t, ran, 500)
 	assert.Greater(t, compared, all*90/100)
 	assert.Less(t, claimed+missed, compared*2/100)
+}
+
+// nativeBlock is a range of a file in a profile of Go.
+type nativeBlock struct {
+	file                  string
+	l0, c0, l1, c1, count int
+}
+
+// basicBlocks returns the blocks of a profile that have statements. Go splits a block at comments and blank lines, so
+// it joins those parts again.
+func basicBlocks(t *testing.T, profile string) (all []nativeBlock) {
+	sources := map[string][]string{}
+	for _, line := range strings.Split(profile, "\n") {
+		var b nativeBlock
+		var rest string
+		var statements int
+		b.file, rest, _ = strings.Cut(line, ":")
+		if fmt.Sscanf(rest, "%d.%d,%d.%d %d %d", &b.l0, &b.c0, &b.l1, &b.c1, &statements, &b.count); statements == 0 {
+			continue
+		}
+		if sources[b.file] == nil {
+			folder := strings.TrimSpace(output(t, "go", "list", "-f", "{{.Dir}}", path.Dir(b.file)))
+			text, err := os.ReadFile(filepath.Join(folder, path.Base(b.file)))
+			require.NoError(t, err)
+			sources[b.file] = strings.Split(string(text), "\n")
+		}
+		last := len(all) - 1
+		followsGap := last >= 0 && all[last].file == b.file && all[last].c1 == 1 && all[last].l1 < b.l0
+		if followsGap && !slices.ContainsFunc(sources[b.file][all[last].l1-1:b.l0-1], isCode) {
+			all[last].l1 = b.l1
+			all[last].c1 = b.c1
+		} else {
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+func isCode(line string) bool {
+	line = strings.TrimSpace(line)
+	return line != "" && !strings.HasPrefix(line, "//")
 }
 
 func TestParsePackages(t *testing.T) {

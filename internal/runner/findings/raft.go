@@ -132,6 +132,7 @@ func raftBorrowedTerm() Finding {
 	s.Load.PersistentServices, s.Load.Stop = 100, 21*time.Second
 	preempt := scenarios.Preempt(scenarios.Leader)
 	preempt.Site, preempt.Share, preempt.Delay = "raft.go", 0.3, 500*time.Millisecond
+	preempt.Optional = true // each is one of many attempts, and too short to be sure of a hit
 	links := scenarios.Between(scenarios.Side(scenarios.Leader), scenarios.Side(scenarios.Others))
 	for at := 5 * time.Second; at < 20*time.Second; at += time.Second {
 		s.Plan = append(s.Plan, preempting(at, at+300*time.Millisecond, preempt,
