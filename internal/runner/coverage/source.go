@@ -136,9 +136,6 @@ func (s *source) list(statements []ast.Stmt, first Block) {
 	for _, statement := range statements {
 		for labeled, ok := statement.(*ast.LabeledStmt); ok; labeled, ok = statement.(*ast.LabeledStmt) {
 			if statement = labeled.Stmt; bodyOf(statement) == nil { // a goto may skip the earlier statements
-				if open != nil {
-					open.Statements++ // go tool cover counts the label
-				}
 				open, next.after = nil, first.after
 			}
 		}
