@@ -38,7 +38,7 @@ func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
 			_, err := decodeFile("own.yaml", []byte(beside))
 			assert.ErrorContains(t, err, "plan[1].fault.for: step 2: "+string(kind), kind)
 			assert.Regexp(t, "remove for|give for to the fault itself", err, kind)
-			filled(t, before+"fault: "+form+"}") // the form that errors show is valid
+			filled(t, before+"fault: {optional: true, "+form[1:]+"}") // the form that errors show is valid
 			continue
 		}
 		want := filled(t, before+"postpones: true, fault: "+form+"}\n- {at: 65s, fault: "+formOf(remedy)+"}").YAML()

@@ -103,7 +103,9 @@ func (r *records) longestStretch(
 		for _, lists := range held {
 			for _, s := range r.follow(id, lists, flawIn) {
 				const usualDelay = 5 * time.Second
-				isUsual := way == facts.FlawMissing && max(s.behind, s.to-s.from-time.Second) < usualDelay
+				lastWrong := slices.IndexFunc(lists, func(l heldList) bool { return l.answered >= s.to }) - 1
+				isUsual := way == facts.FlawMissing &&
+					lists[max(lastWrong, 0)].asked < r.registeredSince(id, s.from)+usualDelay
 				if s.how == way && !isUsual {
 					longest = max(longest, s.to-s.from)
 				}
@@ -111,6 +113,20 @@ func (r *records) longestStretch(
 		}
 	}
 	return longest
+}
+
+// registeredSince returns since when an instance has been registered at a moment.
+func (r *records) registeredSince(id namedInstance, at time.Duration) (since time.Duration) {
+	for _, w := range r.writes[id] {
+		switch {
+		case w.Completed.T > at:
+		case w.Invoked.Call == model.Deregister:
+			since = 0
+		case w.Invoked.Call == model.Register && succeeded(w):
+			since = cmp.Or(since, w.Completed.T)
+		}
+	}
+	return since
 }
 
 // deadListed counts from a death, as for clients with connections, and across the restarts of a node.

@@ -28,11 +28,11 @@ func recountTable(t *testing.T, folder run.Folder) {
 	result, err := reports.ReadResult(folder)
 	require.NoError(t, err)
 	r := &records{Input: in, operations: in.History.Operations()}
-	table := result.Figures.Paths
+	table, bySide := result.Figures.Paths, r.onTheClientsSides()
 	for _, c := range table.Columns() {
 		for _, cell := range c.Cells {
 			where := fmt.Sprintf("%s: %v at %v from %v", folder, cell.Row, c.Nodes, c.From)
-			calls := r.callsIn(c, cell.Row)
+			calls := bySide.callsIn(c, cell.Row)
 			recountCell(t, calls, c, cell, where)
 			isNotDrawn := func(o model.Operation) bool { return !result.Figures.Account.Counts(&o) }
 			calls = slices.DeleteFunc(calls, isOfMuster)
@@ -53,6 +53,25 @@ func recountTable(t *testing.T, folder run.Folder) {
 		}
 		assert.NotRegexp(t, "wrong  |never recovered", screen.String())
 	}
+}
+
+// onTheClientsSides returns the records with each call that a cut has hit at the node beside its client.
+func (r *records) onTheClientsSides() *records {
+	moved := *r
+	moved.operations = slices.Clone(r.operations)
+	for i, o := range r.operations {
+		if len(r.Run.Clients) == 0 || !failedOrHung(o) {
+			continue
+		}
+		client := r.machineOf(o.Invoked.Client)
+		for _, s := range r.Plan.Injections {
+			isCut := s.Kind.Cuts() && !s.Partial() && slices.Contains(s.Links[client.Name], nodeOf(o))
+			if isCut && s.At <= o.Completed.T && o.Invoked.T <= cmp.Or(s.Until, r.Run.Lasted) {
+				moved.operations[i].Completed.Node = client.Beside
+			}
+		}
+	}
+	return &moved
 }
 
 func (r *records) kindOf(o model.Operation) facts.Kind {
