@@ -42,7 +42,8 @@ func (r Result) screenHarms() int {
 		}
 	}
 	needsSentence := func(h account.Harm) bool {
-		isGrave := h.Standing == account.Violated || h.Kind == account.Stopped
+		leavesSubscribers := h.AtSubscribers && h.ToTheEnd // no cell has them
+		isGrave := h.Standing == account.Violated || h.Kind == account.Stopped || leavesSubscribers
 		return !h.InTable && (isGrave || h.Length > longestInTable)
 	}
 	if slices.ContainsFunc(a.Harms, needsSentence) {
