@@ -76,7 +76,7 @@ func TestMistakesFailOneSeed(t *testing.T) {
 		"TestOuterError":      "none was saved: inside a world, use w in place of t",
 		"TestInsideSynctest":  `mistakes_test.go:\d+: simtest.Run was called inside synctest.Test`,
 		"TestUsedAfterwards":  at + "has used the World of TestUsedAfterwards/seed=1 after its test: run for 1s",
-		"TestGoroutinePanics": `goroutine \d+ \[running.*"test": "TestGoroutinePanics/seed=1"`,
+		"TestGoroutinePanics": `goroutine \d+ \[running.*test: "TestGoroutinePanics/seed=1"`,
 	} {
 		output := run("./project.test -test.run " + test)
 		require.Regexp(t, want, output)

@@ -26,6 +26,9 @@ const files = 900
 
 // neverWritten gives the reason for each documented field that no generated file has. It includes the fields within.
 var neverWritten = map[string]string{
+	"zone_objectives":             "a missed objective is no alarm",
+	"plan.fault.gap":              "it only abbreviates steps",
+	"load.zones":                  "it only moves clients between the zones",
 	"ignore":                      "the undamaged node must pass every check",
 	"load.variety.basic":          "muster sets it for other registries",
 	"load.variety.ephemeral_only": "muster sets it for other registries",
