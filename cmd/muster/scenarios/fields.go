@@ -24,6 +24,8 @@ type field struct {
 	typ    reflect.Type
 	// prefix begins the names that the field takes besides numbers: n for n1.
 	prefix string
+	// isKeyed is set for a list of pairs that a file may write as an object.
+	isKeyed bool
 	note
 }
 
@@ -39,7 +41,8 @@ func fieldsOf(t reflect.Type, path string) (fields []field) {
 			typ = typ.Elem()
 		}
 		if f.Tag.Get("internal") == "" { // the others belong to the cases that muster draws for a store
-			fields = append(fields, field{below, keys[0], keys[1:], typ, f.Tag.Get("prefix"), notes[below]})
+			isKeyed := f.Tag.Get("keyed") != ""
+			fields = append(fields, field{below, keys[0], keys[1:], typ, f.Tag.Get("prefix"), isKeyed, notes[below]})
 		}
 	}
 	return fields

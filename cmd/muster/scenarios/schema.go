@@ -151,7 +151,15 @@ func valueSchema(f field, t reflect.Type) object {
 		if t != f.typ {
 			minimum = 1 // a side
 		}
-		return object{"type": "array", "items": valueSchema(f, t.Elem()), "minItems": minimum, "maxItems": limit.Most}
+		schema := object{
+			"type": "array", "items": valueSchema(f, t.Elem()), "minItems": minimum, "maxItems": limit.Most,
+		}
+		if f.isKeyed {
+			value := fieldsOf(t.Elem(), f.path)[1]
+			schema["type"] = []string{"array", "object"}
+			schema["additionalProperties"] = valueSchema(value, value.typ)
+		}
+		return schema
 	case reflect.Map:
 		schema := object{"type": "object", "minProperties": minimum, "additionalProperties": valueSchema(f, t.Elem())}
 		if t.Elem() == reflect.TypeFor[string]() {
