@@ -124,6 +124,7 @@ func (s Scenario) deaths() (silences []model.Silence) {
 	}
 	load.PersistentClients = 0
 	homes := load.Place(s.Cluster.Nodes).Ephemeral
+	s.Load.Silences = nil // those of an earlier call, whose clients may die again
 	spared, _ := s.namedClients()
 	living := map[string]int{}
 	zoneOf := func(client int) string { return s.Cluster.zoneOf(run.Machine{Name: NodeName(homes[client] + 1)}) }

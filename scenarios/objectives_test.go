@@ -60,6 +60,12 @@ func TestAClientDiesInEachFault(t *testing.T) {
 	assert.InDelta(t, drawn.Plan[0].At, drawn.Load.Silences[0].From, float64(time.Second))
 }
 
+func TestFewClientsSufficeForADeathInEachFault(t *testing.T) {
+	s := filled(t, "objectives: {dead_listed: 1m}\nload: {ephemeral_clients: 4}\n"+
+		"plan: [{at: 30s, for: 5s, gap: 5s, kind: kill, on: all}]")
+	assert.Len(t, resolved(t, s, 1).Scenario().Load.Silences, 3)
+}
+
 func TestDeathsFollowPostponedSteps(t *testing.T) {
 	s := filled(t, "objectives: {dead_listed: 1m}\n"+
 		"plan: [{at: 30s, for: 5s, gap: 5s, kind: kill, on: all, postpones: true}]")
