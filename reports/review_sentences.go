@@ -196,7 +196,9 @@ func (g group) firstViolation() string {
 // checkSortOf returns an index of checkSorts.
 func checkSortOf(v verdict.Verdict) int {
 	isBeyondDefault := func(i verdict.Incident) bool {
-		return i.Known != "" || i.Kind == verdict.Late && i.Bound != nil && i.Bound.Origin == verdict.OriginDefault
+		hasDefaultBound := i.Bound != nil && i.Bound.Origin == verdict.OriginDefault
+		isLateByDefault := i.Kind == verdict.Late && hasDefaultBound
+		return i.Known != "" || isLateByDefault
 	}
 	isWorse := func(i verdict.Incident) bool { return !isBeyondDefault(i) }
 	onlyLate := len(v.Incidents) > 0 && !slices.ContainsFunc(v.Incidents, isWorse)

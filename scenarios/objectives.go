@@ -87,7 +87,9 @@ func (s Scenario) wantedDeaths() (all []death) {
 			continue
 		}
 		d := death{at: cmp.Or(step.At, 2*warmUp) + postponed, isFlexible: true}
-		if until, stays := s.undoneAt(i); kind.Lasts() && (stays || until > step.At+2*time.Second) {
+		until, stays := s.undoneAt(i)
+		isLong := stays || until > step.At+2*time.Second
+		if kind.Lasts() && isLong {
 			d.at += time.Second
 		}
 		if zones := s.loadWithZones().Zones; kind.Cuts() && len(zones) > 0 {

@@ -36,7 +36,8 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 		}
 	}
 	delaysNext := len(steps) > 1 && steps[1].At+max(e.planDelay(), e.lateness()) < ready
-	if ready <= record.At || delaysNext && !steps[0].Postpones {
+	mayWait := !delaysNext || steps[0].Postpones
+	if ready <= record.At || !mayWait {
 		return nil
 	}
 	err := e.advance(ctx, ready)

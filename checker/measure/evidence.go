@@ -72,7 +72,8 @@ func receiversOnEachSide(in history.Input, i *verdict.Impact) conclude.Doubt {
 func deathsInEachFault(in history.Input, _ *verdict.Impact) conclude.Doubt {
 	const advice = "to decide it, add such a death to load.silences, or raise load.ephemeral_clients without that field"
 	lists, p := Followed(in), placesOf(in)
-	if in.HasApplications() || lists.ServersDown > 0 && len(lists.Owners) == 0 {
+	onlyServersDie := lists.ServersDown > 0 && len(lists.Owners) == 0
+	if in.HasApplications() || onlyServersDie {
 		return conclude.Doubt{}
 	}
 	if len(lists.Deaths)+lists.ServersDown == 0 {
