@@ -100,6 +100,10 @@ func withLeader(in history.Input) conclude.Doubt {
 
 // unmeasuredPart says which part of an impact the run cannot show.
 func unmeasuredPart(in history.Input, name verdict.Property) conclude.Doubt {
+	isOfDead := name == "dead_listed" || name == "dead_healthy"
+	if isOfDead && in.HasApplications() && len(Followed(in).Deaths) == 0 {
+		return conclude.Doubtf(verdict.CauseNothingToJudge, "no provider died, so only deregistrations count")
+	}
 	if list, found := firstProtected(in); found && name == "live_unhealthy" {
 		return conclude.Doubtf(verdict.CauseNothingToJudge,
 			"the protection threshold of %s may have hidden unhealthy entries, first at %s",
