@@ -130,7 +130,7 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 
 // canAimAt reports whether a trial can hit a call of a survey. It cannot if the call ends within a step.
 func (s Scenario) canAimAt(call string, at time.Duration) bool {
-	takesTime := call == "sync" && s.Cluster.Disk == StrictDisk
+	takesTime := call == "sync" && s.Cluster.Disk.Reorders()
 	contains := func(step Step) bool {
 		if step.Fault.Kind.Has(run.Terminates) { // the program runs until it first waits
 			return at == step.At && !takesTime
@@ -148,7 +148,7 @@ func survivalsAfter(call string, disk Disk) []run.Survival {
 		return []run.Survival{run.SurviveNothing, run.SurviveTorn}
 	case call == "sync":
 		return []run.Survival{run.SurviveNothing}
-	case disk != StrictDisk:
+	case !disk.Reorders():
 		return []run.Survival{run.SurviveEverything}
 	case call == "create":
 		return []run.Survival{run.SurviveNames}

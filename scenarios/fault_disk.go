@@ -12,8 +12,12 @@ type Disk string
 // The modes of disks.
 const (
 	Ext4Disk   Disk = "ext4"
+	CommonDisk Disk = "common"
 	StrictDisk Disk = "strict"
 )
+
+// Reorders reports whether syncs take time, and a crash may keep unsynced names and data in any order.
+func (d Disk) Reorders() bool { return d == CommonDisk || d == StrictDisk }
 
 // DiskOf returns the disk that a search uses with a seed: StrictDisk if it is even, or else the default.
 func DiskOf(seed uint64) Disk {

@@ -9,7 +9,7 @@ import (
 // Crash cuts the power of machines. Unsynced data is lost.
 func Crash(roles ...Role) Fault { return Fault{Kind: run.KindCrash, On: roles} }
 
-// TornCrash is like Crash, but part of the unsynced appends survives.
+// TornCrash is like Crash, but it comes during a write, of which a part survives.
 func TornCrash(roles ...Role) Fault { return Fault{Kind: run.KindTornCrash, On: roles} }
 
 // Kill ends the program on machines, as SIGKILL does.

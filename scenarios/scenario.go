@@ -87,6 +87,9 @@ type Scenario struct {
 	Definition string `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
 	Known run.Known `json:"-"`
+	// IsImplied is set if the user has chosen it with its group, or with the whole catalog. A system that cannot run it
+	// then leaves it out.
+	IsImplied bool `json:"-"`
 	// SettingsFlag is the argument of --settings, if any, for the commands of its runs.
 	SettingsFlag string `json:"-"`
 	// ProductionFlag is set if those commands need --production.
@@ -384,8 +387,8 @@ func (s Scenario) problems() []problem {
 	if s.Cluster.Nodes < 1 {
 		complain("cluster.nodes", "nodes must be at least 1, got %d", s.Cluster.Nodes)
 	}
-	if d := s.Cluster.Disk; d != "" && d != Ext4Disk && d != StrictDisk {
-		complain("cluster.disk", "disk must be %s or %s, got %q", Ext4Disk, StrictDisk, d)
+	if d := s.Cluster.Disk; d != "" && d != Ext4Disk && !d.Reorders() {
+		complain("cluster.disk", "disk must be %s, %s or %s, got %q", Ext4Disk, CommonDisk, StrictDisk, d)
 	}
 	if _, err := nacosrelease.Parse(s.Cluster.NacosRelease); err != nil && s.Cluster.NacosRelease != "" {
 		complain("cluster.nacos_release", "%v", err)

@@ -420,7 +420,7 @@ var errDown = errors.New("no program is running: call Restart first")
 // Crash cuts the machine's power. Its memory and unsynced writes are lost; see Options.Tail. Peers get no FIN or RST.
 // Its name stays in DNS.
 func (m *Machine) Crash() error {
-	if m.world.options.Tail == disk.LoseTail && m.disk.Mode() == disk.Strict {
+	if m.world.options.Tail == disk.LoseTail && m.disk.Mode() != disk.Ext4 {
 		return m.CrashWith(disk.AnyTail)
 	}
 	return m.crash(m.world.options.Tail, "")

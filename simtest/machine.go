@@ -39,8 +39,8 @@ func (m *Machine) do(kind run.Kind, what string, how func() error) {
 func (m *Machine) Crash() {
 	m.world.Helper()
 	what := "crash"
-	if m.machine.Disk().Mode() == disk.Strict {
-		what = "crash (strict disk)"
+	if mode := m.machine.Disk().Mode(); mode != disk.Ext4 {
+		what = "crash (" + mode.String() + " disk)"
 	}
 	m.do(run.KindCrash, what, nil)
 }

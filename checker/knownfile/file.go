@@ -109,7 +109,7 @@ func check(d *document.Document, entry string, f run.KnownFailure) {
 	}
 	checkText(d, entry+"logged", f.Logged, "a node's log")
 	if f.Disk != "" {
-		checkChoice(d, entry+"disk", f.Disk, "ext4", "strict")
+		checkChoice(d, entry+"disk", f.Disk, "ext4", "common", "strict")
 	}
 	if d.Has(entry+"at_most") && f.AtMost <= 0 {
 		d.Errorf(entry+"at_most", "must be positive, such as 60s, got %v; leave it out for no limit", f.AtMost)

@@ -90,9 +90,9 @@ func TestPreallocatedFilesTearBetweenSectors(t *testing.T) {
 	require.Equal(t, disk.OK, m.Allocate(i, 0, size, disk.Reserve|disk.Extend, 1))
 	m.WriteAt(i, bytes.Repeat([]byte("x"), synced), 0, 1)
 	m.sync(i)
-	require.Zero(t, m.Unsynced())
+	require.Zero(t, m.Tearable())
 	m.WriteAt(i, bytes.Repeat([]byte("x"), unsynced), synced, 1)
-	require.GreaterOrEqual(t, m.Unsynced(), int64(unsynced))
+	require.GreaterOrEqual(t, m.Tearable(), int64(unsynced))
 	for tail, outcomes := range map[disk.Tail]int{disk.LoseTail: 1, disk.KeepTail: 1, disk.TearTail: 12,
 		disk.GarbleTail: 12, disk.BreakTail: 10} {
 		lengths := map[int]bool{}

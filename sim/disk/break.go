@@ -2,34 +2,46 @@ package disk
 
 import "muster/sim/random"
 
-// Tearable is like Unsynced, but leaves out the writes that are atomic: a single appended byte, and a single sector of
-// a preallocated file.
+// Tearable returns the number of unsynced bytes in writes that a crash can leave half done. It leaves out the writes
+// that are atomic: a single appended byte, and a single sector of a file that is written in place.
 func (d *Disk) Tearable() (total int64) {
 	for _, n := range d.nodes {
-		if len(n.durable) > 0 && n.tearable() {
-			total += n.tail()
+		if len(n.durable) > 0 {
+			total += n.tearable()
 		}
 	}
 	return total
 }
 
-func (f *file) tearable() bool {
+// isWrittenInPlace reports whether the unsynced writes to a file may lie below its durable size.
+func (f *file) isWrittenInPlace() bool {
+	return (f.preallocated || f.rewritten) && f.size >= f.syncedSize
+}
+
+// tearable returns the length of the file's unsynced writes, or 0 if a crash cannot leave them half done.
+func (f *file) tearable() int64 {
+	length := f.tail()
 	atomic := int64(1)
-	if f.preallocated {
+	if f.isWrittenInPlace() {
+		begin, end := f.changedSectors()
+		length = end - begin
 		atomic = sectorBytes
 	}
-	return f.lost == nil && f.tail() > atomic
+	if f.lost != nil || length <= atomic {
+		return 0
+	}
+	return length
 }
 
 // endsInNewSector reports whether the unsynced appends to a file begin before its last sector.
 func (f *file) endsInNewSector() bool {
-	return !f.preallocated && f.syncedSize < (f.size-1)/sectorBytes*sectorBytes
+	return !f.isWrittenInPlace() && f.syncedSize < (f.size-1)/sectorBytes*sectorBytes
 }
 
 // breakFile applies BreakTail to a tearable file.
 func (d *Disk) breakFile(f *file, stream *random.Stream) {
-	switch length := f.tail(); {
-	case f.preallocated:
+	switch length := f.tearable(); {
+	case f.isWrittenInPlace():
 		begin, _ := f.changedSectors()
 		f.revertFrom(begin + (1+stream.Int64N((length-1)/sectorBytes))*sectorBytes)
 	case stream.Chance(1.0 / 3):

@@ -13,7 +13,8 @@
 //   - A directory lists what it listed when its last completed sync began. A file created, renamed or removed since is
 //     as it was before; a rename is undone or kept whole, never half.
 //   - In mode [Ext4], any Sync also makes all earlier creations, renames and removals durable, as a commit of ext4's
-//     journal does. In mode [Strict] a name needs a sync of the directory that lists it, as fsync(2) says.
+//     journal does. In mode [Strict] a name needs a sync of the directory that lists it, as fsync(2) says. In mode
+//     [Common] a sync of the file will also do.
 //   - A write with O_SYNC (SyncRange) makes its own pages and the file's size durable, and no other pages.
 //   - Sync of one file writes no other file's content.
 //   - Data that a failed Sync did not write is lost at the next crash. As on Linux, its pages stay readable but are
@@ -21,7 +22,7 @@
 //     those pages. Only writing the data again saves it (Rebello and others, "Can Applications Recover from fsync
 //     Failures?", USENIX ATC 2020).
 //   - In mode Ext4, a file that is renamed over another is written out by the rename (ext4's auto_da_alloc), so the
-//     name has the old content or the new. In mode Strict it may be empty, as on XFS: sync before you rename.
+//     name has the old content or the new. In other modes it may be empty, as on XFS: sync before you rename.
 //   - A file is created with its permissions. A change of them (Chmod) becomes durable with the file's next sync, or
 //     with its next name. Space that Allocate reserves becomes durable with the next sync.
 //

@@ -115,7 +115,7 @@ func (d *Disk) SyncTime() time.Duration {
 	switch {
 	case takes > 0 || varies > 0:
 		d.counters.Slowed++
-	case d.mode == Strict:
+	case d.mode != Ext4:
 		takes, varies = strictSyncTakes, strictSyncVaries
 	}
 	if varies > 0 {

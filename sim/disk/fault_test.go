@@ -277,3 +277,21 @@ func TestABrokenTailIsNeverWholeOrAbsent(t *testing.T) {
 	}
 	require.Len(t, short, 2, "some are cut short, and some keep their length")
 }
+
+func TestABrokenOverwriteIsNeitherOldNorNew(t *testing.T) {
+	stream := random.New(1).Stream("crash")
+	old, written := strings.Repeat("o", 3*page), strings.Repeat("n", page)
+	for range 100 {
+		m := newMachine(t)
+		file := m.synced("db", old)
+		m.WriteAt(file, []byte("atomic"), page, 1)
+		require.Zero(t, m.Tearable(), "one sector is written whole")
+		m.WriteAt(file, []byte(written), page, 1)
+		require.EqualValues(t, page, m.Tearable())
+		m.Crash(disk.BreakTail, &stream)
+		content, _ := m.ReadFile("db")
+		require.Len(t, content, len(old))
+		require.Equal(t, old[:page], string(content[:page]))
+		require.Regexp(t, "^(n{512})+o+$", string(content[page:2*page]))
+	}
+}

@@ -17,6 +17,9 @@ const (
 	// Strict makes a name durable only by a sync of its directory. Its syncs take 1 to 4 ms, unless Faults set a time,
 	// so that other goroutines write, and crashes happen, during a sync.
 	Strict
+	// Common is like Strict, but a sync also makes the file's own path durable. It guarantees what ext4, XFS and btrfs
+	// have in common.
+	Common
 )
 
 const (
@@ -24,16 +27,16 @@ const (
 	strictSyncVaries = 3 * time.Millisecond
 )
 
-var modes = [...]string{Ext4: "ext4", Strict: "strict"}
+var modes = [...]string{Ext4: "ext4", Strict: "strict", Common: "common"}
 
-// String returns the mode's name: "ext4" or "strict".
+// String returns the mode's name, such as "ext4".
 func (m Mode) String() string { return modes[m] }
 
 // ParseMode returns the mode with the given name.
 func ParseMode(name string) (Mode, error) {
 	i := slices.Index(modes[:], name)
 	if i < 0 {
-		return 0, fmt.Errorf("disk must be %s or %s, got %q", Ext4, Strict, name)
+		return 0, fmt.Errorf("disk must be %s, %s or %s, got %q", Ext4, Common, Strict, name)
 	}
 	return Mode(i), nil
 }

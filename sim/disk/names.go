@@ -30,7 +30,7 @@ func (d *Disk) copyNames() namespace {
 }
 
 // syncsNames reports whether a sync of n can make any name durable.
-func (d *Disk) syncsNames(n *node) bool { return n.directory || d.mode == Ext4 }
+func (d *Disk) syncsNames(n *node) bool { return n.directory || d.mode != Strict }
 
 // SyncAllNames makes every creation, rename and removal so far durable, bypassing faults. It writes no content.
 func (d *Disk) SyncAllNames() {
@@ -67,6 +67,9 @@ func (d *Disk) syncNamesOf(s namespace, n *node) {
 	if d.mode == Ext4 {
 		d.commitNames(s)
 		return
+	}
+	if d.mode == Common {
+		d.syncPath(s, n)
 	}
 	if !n.directory {
 		return

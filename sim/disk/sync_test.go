@@ -295,3 +295,22 @@ func TestAVolumeIsDurableOnceItIsCreated(t *testing.T) {
 		}
 	}
 }
+
+func TestOnACommonDiskASyncCoversTheFilesOwnPath(t *testing.T) {
+	for _, takesTime := range []bool{false, true} {
+		m := machine{disk.New(disk.Options{Mode: disk.Common}), t}
+		m.durable("state", "old")
+		m.mkdir("data")
+		log := m.write("data/log", "x")
+		m.write("data/other", "y")
+		m.write("state.tmp", "new")
+		m.rename("state.tmp", "state")
+		if takesTime {
+			m.begin(log)()
+		} else {
+			m.sync(log)
+		}
+		m.crash()
+		require.Equal(t, []string{"state=old", "data/", "data/log=x"}, tree(t, m.Disk))
+	}
+}

@@ -61,6 +61,7 @@ const disksNote = "\n" +
 	"| an unsynced file that is renamed over another | is written first | may be empty |\n" +
 	"| unsynced writes | are lost | may survive in part and out of order |\n" +
 	"| a sync takes | no time | 1 to 4 ms |\n\n" +
+	"`common` is like `strict`, but a sync also makes the file's own path durable, as on ext4, XFS and btrfs.\n\n" +
 	"A scenario sets the mode in `cluster.disk`. Go tests, stores and `muster explore` use `strict` for even\n" +
 	"seeds, but a search avoids it [for etcd, NATS and Consul](../findings/searches.md#avoided-triggers).\n\n" +
 	"In a scenario, a `strict` disk syncs all names once, unless `cluster.unsynced_start` is set. That happens at\n" +

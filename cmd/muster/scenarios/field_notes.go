@@ -158,7 +158,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.zone_links.delay":   {says: "Their delay, in each direction."},
 	"cluster.uneven_links": {says: "On simulated machines, the seed delays each link between two nodes by a tenth " +
 		"of this time up to all of it, in each direction."},
-	"cluster.disk": {values: spelled(scenarios.Ext4Disk, scenarios.StrictDisk),
+	"cluster.disk": {values: spelled(scenarios.Ext4Disk, scenarios.CommonDisk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
 		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},

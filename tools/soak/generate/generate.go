@@ -67,7 +67,7 @@ func (d *draft) drawCluster() {
 	if d.chance(0.015) {
 		c.Nodes = 9
 	}
-	c.Disk = pick(d.dice, "", "", scenarios.Ext4Disk, scenarios.StrictDisk)
+	c.Disk = pick(d.dice, "", "", scenarios.Ext4Disk, scenarios.CommonDisk, scenarios.StrictDisk)
 	c.Resegment = *d.Seed%5 == 0 // without a draw, which would change the files that tests name
 	c.UnsyncedStart = c.Disk == scenarios.StrictDisk && d.chance(0.3)
 	if d.chance(0.15) {

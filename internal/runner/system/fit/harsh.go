@@ -43,7 +43,7 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 	s.Harsh = true
 	c := &s.Cluster
 	if c.Disk == "" && !d.Avoids(registries.StrictDisk) {
-		c.Disk = scenarios.StrictDisk
+		c.Disk = harshDisk(d)
 	}
 	if c.UnevenLinks == 0 && len(c.Zones) == 0 && c.Nodes+c.Spares > 1 {
 		c.UnevenLinks = farLink
@@ -57,6 +57,15 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 		return s, nil
 	}
 	return withSmallestSizes(d, s)
+}
+
+// harshDisk returns the disk that guarantees the least, among those that a system is meant for. Most storage libraries,
+// such as hashicorp/raft's snapshot store, do not sync the folder of a new file, since no usual file system needs that.
+func harshDisk(d system.Description) scenarios.Disk {
+	if d.Server.Is(system.AnyRegistry) {
+		return scenarios.CommonDisk
+	}
+	return scenarios.StrictDisk
 }
 
 // withRivals returns a load in which some rivals make their share of the operations.
@@ -110,7 +119,7 @@ func describeHarshSettings(s scenarios.Scenario) []run.Omission {
 			parts = append(parts, part)
 		}
 	}
-	add(s.Cluster.Disk == scenarios.StrictDisk, "the strict disk")
+	add(s.Cluster.Disk.Reorders(), "the "+string(s.Cluster.Disk)+" disk")
 	add(len(s.Cluster.Settings) > 0, "the smallest sizes")
 	add(s.Load.Variety.Rivals > 0, "rival writers")
 	add(s.Cluster.UnevenLinks > 0, "uneven links")
