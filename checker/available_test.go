@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -231,4 +233,30 @@ func TestAHeartbeatThatFindsNoInstance(t *testing.T) {
 		{"a node's answer shows its recovery", recovers(200), Holds, ""},
 		{"a driver's answer does not", recovers(0), Undecided, "heartbeats were still failing at n1"},
 	})
+}
+
+func TestAnAllowedFailureBeginsNoOutageUnderTheNextFault(t *testing.T) {
+	slow := func(s *sketch, from, to float64) *sketch {
+		return s.onLinks(run.KindSlowLink, from, to, "n1", "n2", "n3").with(delayed(300 * time.Millisecond))
+	}
+	// The slow links have just caused an election, so n2 may fail a request at 24 s.
+	electing := func() *sketch {
+		s := slow(ephemeralSketch(120).tolerating(NeedsMajority), 14, 27).leadsTerm("n3", 1, 2).leadsTerm("n1", 22, 3)
+		return s.failsEach("n2", model.Register, 24, 24)
+	}
+	for name, c := range map[string]struct {
+		sketch     *sketch
+		isViolated bool
+	}{
+		"one more under the next fault": {slow(electing(), 68, 80).failsEach("n2", model.Register, 71, 71), false},
+		"an outage under that fault":    {slow(electing(), 68, 90).failsEach("n2", model.Register, 71, 82), true},
+		"one more without a fault":      {electing().failsEach("n2", model.Register, 71, 71), true},
+		"one more after one that was not allowed": {
+			slow(electing(), 68, 80).failsEach("n2", model.Register, 50, 50).failsEach("n2", model.Register, 71, 71),
+			true,
+		},
+	} {
+		v := c.sketch.accepts("c1", "n2", model.Register, 100).judged(t, Available)
+		require.Equal(t, c.isViolated, v.Outcome == Violated, "%s: %v", name, v)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/api"
+	"muster/model/run"
 	"muster/model/words"
 )
 
@@ -48,7 +49,7 @@ func Available(in history.Input, unrecovered []account.Outage, stopped conclude.
 		Duties: DutiesOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
 		excused: tolerance.Available.For(in, "outage"), relapses: map[relapseKey]*relapses{},
-		streaks: map[string]streak{},
+		streaks: map[string]streak{}, wasAllowed: map[series]bool{},
 	}
 	f.excused.Subject = "A failed request"
 	for _, node := range f.exited {
@@ -143,6 +144,8 @@ type failures struct {
 	// since holds when the first request was sent of each series that is failing.
 	since    map[series]time.Duration
 	reported map[series]bool
+	// wasAllowed is set for such a series if tolerances explain all its failures so far.
+	wasAllowed map[series]bool
 	// outages follows the reported series until they succeed. wrongAnswers are the evidence of other incidents.
 	outages      incident.Tracker[series]
 	wrongAnswers []verdict.Evidence
@@ -218,10 +221,14 @@ func (f *failures) add(o *model.Operation) {
 			}
 		case !owed:
 			f.outages.StillBehind(s, took.To)
-		case !failing || !f.owes(o, period):
+		case !failing, !f.owes(o, period), f.wasAllowed[s] && f.beginsFault(period):
 			f.since[s] = took.From
-		case took.From >= f.Latest(since, f.Bounds.Sync):
-			f.report(s, o, period)
+			f.wasAllowed[s] = f.excused.Find(o) != ""
+		default:
+			f.wasAllowed[s] = f.wasAllowed[s] && f.excused.Find(o) != ""
+			if took.From >= f.Latest(since, f.Bounds.Sync) {
+				f.report(s, o, period)
+			}
 		}
 	}
 	isReported := slices.ContainsFunc(all, func(s series) bool { return f.reported[s] })
@@ -229,6 +236,17 @@ func (f *failures) add(o *model.Operation) {
 	if owed && !isReported && !isClientsFault {
 		f.noteOwed(o, took, answered)
 	}
+}
+
+// beginsFault reports whether a fault begins in a period. Clients leave a node that has failed, so their next request
+// there may meet the next fault. The two failures are then no outage:
+//
+//	faults            |=====|                |=====|
+//	requests at n2       x                    x  o        the first x is allowed
+func (f *failures) beginsFault(period facts.Span) bool {
+	return slices.ContainsFunc(f.in.Plan.Injections, func(s run.Injection) bool {
+		return s.HadEffect && s.Harms() && period.From < s.At && s.At <= period.To
+	})
 }
 
 // The reasons for which a call may fail although its node must serve it.
