@@ -122,6 +122,7 @@ func judge(
 	verdicts = slices.Concat(verdicts, unnamed, limits)
 	addPrecedents(in, verdicts)
 	incident.MarkKnown(in, verdicts)
+	exercise.MarkInapplicable(in, verdicts)
 	return verdicts
 }
 

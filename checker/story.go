@@ -84,6 +84,9 @@ func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
 	a.Step = exercise.IdleStep(in, v.Cause)
 	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	a.Invoked, a.Succeeded = exercise.CountOperations(in)
+	if in.Run.IsBuiltIn() {
+		return a.Advise().ForBuiltIn()
+	}
 	return a.Advise()
 }
 

@@ -97,7 +97,9 @@ func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 				})
 			}
 			for _, v := range r.Verdicts {
-				suite.add(r, v, g.label(i))
+				if r.IsApplicable() || v.Cause == verdict.CauseNotApplicable {
+					suite.add(r, v, g.label(i))
+				}
 			}
 		}
 		suite.Time = junitTime(wall)
@@ -169,6 +171,8 @@ func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 	switch {
 	case v.Outcome == verdict.Undecided && v.Expected == "":
 		one.Skipped = failure(message, "", v.Reason)
+	case v.Cause == verdict.CauseNotApplicable:
+		one.Skipped = failure(verdict.NotApplicable+": "+v.Reason, "", v.Reason)
 	case v.Known:
 		text := r.briefOf(v).String()
 		one.Skipped = failure(text, "", text)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/verdict"
 	"muster/model/markdown"
 	"muster/model/run"
 	"muster/model/words"
@@ -74,6 +75,9 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 				doubtful = append(doubtful, row("⚠️", happened...))
 			case r.Unchecked():
 				doubtful = append(doubtful, row("⚠️", nothingChecked))
+			case !r.IsApplicable():
+				why := verdict.WhyNotApplicable(r.Verdicts)
+				doubtful = append(doubtful, row("➖", verdict.NotApplicable+": "+why))
 			case len(all) <= maxDescribedRuns:
 				good = append(good, row("✅", r.holding()))
 			}

@@ -47,6 +47,8 @@ func headline(r Result) (text, mood string) {
 		return "Not checked", "unsure"
 	case len(unexpected) > 0:
 		return "Undecided: " + named(unexpected, verdict.Undecided, "has no verdict", "have no verdict"), "unsure"
+	case !r.IsApplicable():
+		return "Not applicable: a fault had nothing to disturb in this system", "quiet"
 	case r.hasKnown() && !r.cutShort():
 		return "Passed, with known failures", "quiet"
 	case r.Unchecked():

@@ -107,6 +107,8 @@ type runCount struct {
 	runs, failed, unchecked int
 	// known counts the runs that passed only because their failures are known.
 	known int
+	// inapplicable counts the runs whose scenarios turned out not to apply. They are not among runs.
+	inapplicable int
 }
 
 // countRuns counts the results.
@@ -118,6 +120,10 @@ func countRuns(results []Result) (c runCount) {
 }
 
 func (c *runCount) add(r Result) {
+	if !r.IsApplicable() {
+		c.inapplicable++
+		return
+	}
 	c.runs++
 	switch {
 	case r.failed():
@@ -133,24 +139,29 @@ func (c *runCount) add(r Result) {
 func (c runCount) headline() (text, mood string) {
 	runs := words.Counted(c.runs, "run")
 	switch {
+	case c.runs == 0 && c.inapplicable > 0:
+		return "no run was applicable", "unsure"
 	case c.runs == 0:
 		return "no runs yet", "quiet"
 	case c.failed > 0:
-		return fmt.Sprintf("%d of %s not as expected", c.failed, runs) + c.uncheckedNote(), "bad"
+		return fmt.Sprintf("%d of %s not as expected", c.failed, runs) + c.untestedNote(), "bad"
 	case c.unchecked == c.runs:
 		return runs + ", but " + nothingChecked, "unsure"
 	case c.unchecked > 0:
-		return fmt.Sprintf("%d of %s as expected", c.runs-c.unchecked, runs) + c.uncheckedNote(), "unsure"
+		return fmt.Sprintf("%d of %s as expected", c.runs-c.unchecked, runs) + c.untestedNote(), "unsure"
 	case c.known > 0:
-		return fmt.Sprintf("%s passed, %d with known failures", runs, c.known), "good"
+		return fmt.Sprintf("%s passed, %d with known failures", runs, c.known) + c.untestedNote(), "good"
 	}
-	return runs + ", every verdict as expected", "good"
+	return runs + ", every verdict as expected" + c.untestedNote(), "good"
 }
 
-// uncheckedNote returns the end of a headline that counts the unchecked runs, or "".
-func (c runCount) uncheckedNote() string {
-	if c.unchecked == 0 {
-		return ""
+// untestedNote returns the end of a headline that counts the unchecked and the inapplicable runs, or "".
+func (c runCount) untestedNote() (note string) {
+	if c.unchecked > 0 {
+		note = fmt.Sprintf("; %s in %s", nothingChecked, words.Counted(c.unchecked, "run"))
 	}
-	return fmt.Sprintf("; %s in %s", nothingChecked, words.Counted(c.unchecked, "run"))
+	if c.inapplicable > 0 {
+		note += "; " + words.Plural(c.inapplicable, "more run was", "more runs were") + " " + verdict.NotApplicable
+	}
+	return note
 }

@@ -143,7 +143,7 @@ func (r Result) wholeBrief(maxHarms int) brief.Brief {
 
 // holding counts the checks of a run that has passed.
 func (r Result) holding() string {
-	if !r.Judged || r.Unchecked() {
+	if !r.Judged || r.Unchecked() || !r.IsApplicable() {
 		return ""
 	}
 	routine := slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool { return !isRoutine(v) })

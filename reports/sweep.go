@@ -88,7 +88,12 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	s.known.Add(s.Known, d.Known)
 	s.omitted.addRun(d.Omitted)
 	scenario.add(r)
-	s.Runs, s.Failed = s.count.runs, s.count.failed
+	s.Runs, s.Failed = s.count.runs+s.count.inapplicable, s.count.failed
+	if !r.IsApplicable() {
+		const why = "a fault had nothing to disturb in some of its runs, which are not counted"
+		s.omitted.add([]run.Omission{{Kind: run.NotChecked, What: d.Scenario, Why: why}})
+		return nil
+	}
 	if !d.Judged || r.cutShort() {
 		scenario.endedEarly.add(Sighting{d.Lasted, d.Interrupted, r})
 	} else if d.Interrupted != "" {

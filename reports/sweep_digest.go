@@ -73,7 +73,7 @@ func (r Result) Digest() Digest {
 		} else if n > 0 && !v.AsExpected() {
 			short.Example = &v.Incidents[0]
 		}
-		if !v.AsExpected() {
+		if !v.AsExpected() || v.Cause == verdict.CauseNotApplicable {
 			seen := r.firstEvidence(v)
 			short.T, short.Says, short.Wording = seen.T, seen.Says, v.Wording
 			short.Cause, short.Subject, short.Incident = v.Cause, v.Subject, signature.Of(v).Incident
@@ -98,7 +98,9 @@ func (d Digest) Result() Result {
 		v := verdict.Verdict{
 			Property: short.Property, Outcome: short.Outcome, Expected: short.Expected, Known: short.Known,
 		}
-		if !v.AsExpected() {
+		if short.Cause == verdict.CauseNotApplicable {
+			v.Cause, v.Reason = short.Cause, short.Says
+		} else if !v.AsExpected() {
 			v.Evidence, v.Wording = []verdict.Evidence{{T: short.T, Text: short.Says}}, short.Wording
 			v.Cause, v.Subject = short.Cause, short.Subject
 			if short.Incident != "" {

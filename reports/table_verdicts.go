@@ -109,6 +109,9 @@ const verdictsWidth = 49
 
 // verdictsCell counts the properties that hold as expected, and has a line for each other verdict.
 func verdictsCell(r Result, colour bool) string {
+	if why := verdict.WhyNotApplicable(r.Verdicts); why != "" {
+		return wrapCell(verdict.NotApplicable+": "+escaped(why), verdictsWidth)
+	}
 	var lines []string
 	routine := 0
 	for _, v := range r.Verdicts {
@@ -150,7 +153,7 @@ func legendOf(results []Result) (legend string) {
 	for _, property := range (group{results: results}).properties() {
 		named := slices.ContainsFunc(results, func(r Result) bool {
 			v, judged := r.verdict(property)
-			return judged && !isRoutine(v)
+			return judged && !isRoutine(v) && r.IsApplicable()
 		})
 		if named && property.Phrase() != "" {
 			legend += property.Described() + "\n"

@@ -62,3 +62,38 @@ func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 	comparison := Compare(NewSet(results[:1]), NewSet(results[:1]))
 	require.Equal(t, "no worse; no property was checked in 1 scenario", comparison.shown().Headline)
 }
+
+func TestNoReportCountsAnInapplicableRunAsAPass(t *testing.T) {
+	const why = "0 sockets reset"
+	out := t.TempDir()
+	folders := writeFolders(t, out, asExpected(1), asExpected(2))
+	verdicts, err := checker.ReadVerdicts(folders[0])
+	require.NoError(t, err)
+	verdicts = append(verdicts, verdict.Verdict{
+		Property: verdict.Exercised, Outcome: verdict.Undecided, Expected: verdict.Holds,
+		Cause: verdict.CauseNotApplicable, Reason: why,
+	})
+	require.NoError(t, checker.WriteVerdicts(folders[0], verdicts))
+	results, err := ReadResults(folders)
+	require.NoError(t, err)
+
+	var screen, table, summary, junit strings.Builder
+	require.NoError(t, Table(&screen, results[:1], false))
+	require.Regexp(t, "seed 1: not applicable(?s:.*)"+why, screen.String())
+	require.NotContains(t, screen.String(), "checks hold")
+	require.NoError(t, Table(&table, results, false))
+	require.NoError(t, WriteMarkdown(&summary, results, out, ""))
+	for _, text := range []string{table.String(), summary.String()} {
+		require.Contains(t, text, "not applicable: "+why)
+		require.Contains(t, text, "1 run, every verdict as expected; 1 more run was not applicable")
+	}
+	require.NoError(t, WriteJUnit(&junit, folders[:1]))
+	require.Contains(t, junit.String(), `tests="1" failures="0" errors="0" skipped="1"`)
+	title, _ := headline(results[0])
+	require.Contains(t, title, "Not applicable")
+
+	var sweep Sweep
+	sweep.Add(results[0].Digest())
+	sweep.Add(results[1].Digest())
+	require.Contains(t, sweep.Headline(), "1 more run was not applicable")
+}

@@ -161,6 +161,9 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	}
 	suite.asserted.add(records)
 	suite.known.add(result)
+	if why := verdict.WhyNotApplicable(result.Verdicts); why != "" {
+		t.Skip(verdict.NotApplicable + ": " + why)
+	}
 	hasPassed := result.ExitCode() == exit.OK
 	failures := slices.DeleteFunc(slices.Clone(result.Verdicts), func(v verdict.Verdict) bool {
 		return v.AsExpected() || v.Outcome == verdict.Undecided

@@ -35,7 +35,8 @@ type Scenario struct {
 		At     time.Duration `json:"at_ns"`
 		Within time.Duration `json:"within_ns"`
 		Fault  struct {
-			Optional bool `json:"optional"`
+			Optional bool   `json:"optional"`
+			Call     string `json:"call"`
 		} `json:"fault"`
 	} `json:"plan"`
 }

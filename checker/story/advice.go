@@ -16,12 +16,21 @@ import (
 type Advice struct {
 	// suspicion says what has caused the verdict, or may have.
 	suspicion string
-	// instruction is a remedy that cannot be given as edits. If there are Edits too, they are the alternative.
-	instruction string
-	Edits       []Edit
+	// instruction is a remedy that leaves the scenario as it is, and rewrite a change of the scenario that cannot be
+	// given as edits. Each of them, and Edits, is an alternative.
+	instruction, rewrite string
+	Edits                []Edit
 }
 
-func (a Advice) exists() bool { return a.suspicion != "" || a.instruction != "" || len(a.Edits) > 0 }
+func (a Advice) exists() bool { return a.String() != "" }
+
+// ForBuiltIn returns the advice without its changes of the scenario, for one that is not the user's.
+func (a Advice) ForBuiltIn() Advice {
+	if a.exists() && a.instruction == "" {
+		a.instruction = "try other seeds; if they are undecided too, the report shows which calls did not succeed"
+	}
+	return Advice{suspicion: a.suspicion, instruction: a.instruction}
+}
 
 // String returns the advice as the end of a reason.
 func (a Advice) String() string {
@@ -29,10 +38,8 @@ func (a Advice) String() string {
 	if a.suspicion != "" {
 		text = "; " + a.suspicion
 	}
-	var remedies, edits []string
-	if a.instruction != "" {
-		remedies = append(remedies, a.instruction)
-	}
+	remedies := slices.DeleteFunc([]string{a.instruction, a.rewrite}, func(remedy string) bool { return remedy == "" })
+	var edits []string
 	for _, e := range a.Edits {
 		edits = append(edits, e.String())
 	}
@@ -281,7 +288,7 @@ func hasLastRollCall(a Adviser) Advice {
 		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last of load.roll_calls " +
 			"did not make that call there"}
 	case hasNoEnd:
-		return Advice{instruction: "move the last of load.roll_calls to " + wholeSeconds(from)}
+		return Advice{rewrite: "move the last of load.roll_calls to " + wholeSeconds(from)}
 	}
 	from = max(from, last.From+last.For)
 	return a.within(from+wait+a.quiet(), addTo("load.roll_calls", "{from: %s, wait: %s, update: true}",

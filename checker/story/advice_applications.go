@@ -39,7 +39,7 @@ func (a Adviser) undoing(tests ...func(run.Injection) bool) Advice {
 		for _, s := range a.Plan.Injections {
 			if facts.OutlastsRun(s) && matters(s) {
 				undo := s.Kind.UndoneBy()[0]
-				return Advice{instruction: fmt.Sprintf("add a step with the fault {kind: %s%s} to plan, after %q",
+				return Advice{rewrite: fmt.Sprintf("add a step with the fault {kind: %s%s} to plan, after %q",
 					undo, a.targets(undo, s), s.Text)}
 			}
 		}

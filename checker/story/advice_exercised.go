@@ -24,22 +24,25 @@ func stepTakesEffect(a Adviser) Advice {
 	hider := slices.IndexFunc(effective, func(other run.Injection) bool { return hides(other, s) })
 	switch {
 	case facts.Unsupported(s):
-		return Advice{instruction: "use a stage and a system that support the fault, or remove it from plan"}
+		return Advice{instruction: "use a stage and a system that support the fault", rewrite: "remove it from plan"}
 	case s.Refuted:
 		return Advice{instruction: "correct the commands or the nodes' names in " + commands}
 	case s.FallsShort() && s.Assumed:
-		return Advice{instruction: "check the commands in " + commands + " and let the fault last longer; if " +
-			"muster cannot see its kind (docs/reference/properties.md), run it without --target"}
+		return Advice{
+			instruction: "check the commands in " + commands + "; if muster cannot see that kind of fault " +
+				"(docs/reference/properties.md), run it without --target",
+			rewrite: "let the fault last longer",
+		}
 	case s.FallsShort():
 		return Advice{instruction: "make the commands in " + commands + " hold the fault until its undo, also " +
 			"against a supervisor"}
 	case hider >= 0:
 		return Advice{
-			suspicion:   fmt.Sprintf("%q was in force, and hid it", effective[hider].Text),
-			instruction: "move one of the two steps of plan", Edits: optional,
+			suspicion: fmt.Sprintf("%q was in force, and hid it", effective[hider].Text),
+			rewrite:   "move one of the two steps of plan", Edits: optional,
 		}
 	case s.Skipped != "":
-		return Advice{instruction: "give that step of plan another time or target", Edits: optional}
+		return Advice{rewrite: "give that step of plan another time or target", Edits: optional}
 	case s.Partial():
 		field, traffic := limitOf(s)
 		return Advice{
@@ -48,8 +51,8 @@ func stepTakesEffect(a Adviser) Advice {
 		}
 	}
 	return Advice{
-		suspicion:   "its machines did nothing meanwhile that it disturbs",
-		instruction: "let that step of plan last longer or hit other machines", Edits: optional,
+		suspicion: "its machines did nothing meanwhile that it disturbs",
+		rewrite:   "let that step of plan last longer or hit other machines", Edits: optional,
 	}
 }
 
@@ -84,9 +87,9 @@ func hides(fault, s run.Injection) bool {
 
 func conditionsOccur(a Adviser) Advice {
 	return Advice{
-		suspicion:   "no fault of this run provoked it",
-		instruction: "add such a fault to plan",
-		Edits:       []Edit{{Field: "sometimes." + a.Subject}},
+		suspicion: "no fault of this run provoked it",
+		rewrite:   "add such a fault to plan",
+		Edits:     []Edit{{Field: "sometimes." + a.Subject}},
 	}
 }
 
@@ -105,7 +108,7 @@ func callsMeetFaults(a Adviser) Advice {
 	case a.Load.WarmUp > first:
 		return Advice{Edits: []Edit{setTo("load.warm_up", first/2)}}
 	}
-	return Advice{instruction: "let the faults of plan last longer, or raise load.operations_per_second"}
+	return Advice{rewrite: "let the faults of plan last longer, or raise load.operations_per_second"}
 }
 
 // sources lists what a load needs to make operations of each kind.
@@ -122,7 +125,7 @@ var sources = map[facts.Kind][]precondition{
 }
 
 func hasStore(Adviser) Advice {
-	return Advice{instruction: "remove the properties of key-value stores from expect"}
+	return Advice{rewrite: "remove the properties of key-value stores from expect"}
 }
 
 // hasTraffic asks for more operations, in total or of the kind that is the verdict's subject. More operations do not
@@ -141,7 +144,7 @@ func hasTraffic(a Adviser) Advice {
 		return Advice{
 			suspicion: fmt.Sprintf("%d were invoked, so either the nodes failed to serve them, or the faults left "+
 				"too little time", invoked[kind]),
-			instruction: "shorten the faults of plan",
+			rewrite: "shorten the faults of plan",
 		}
 	case kind == facts.Heartbeat && succeeded[kind] == 0:
 		return outlastsHeartbeats(a)

@@ -123,8 +123,8 @@ func searchable(a Adviser) Advice {
 	}
 	if a.Load.OperationsPerSecond == 0 || !a.paced() {
 		return Advice{
-			suspicion:   "no value of load.operations_per_second helps, because it does not pace these calls",
-			instruction: "let fewer clients write to one service",
+			suspicion: "no value of load.operations_per_second helps, because it does not pace these calls",
+			rewrite:   "let fewer clients write to one service",
 		}
 	}
 	return Advice{Edits: []Edit{setTo("load.operations_per_second", a.Load.OperationsPerSecond/2)}}

@@ -77,6 +77,9 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 		before.Events = slices.Insert(before.Events, min(1, len(before.Events)), actions...)
 		before.Others += others
 	}
+	if election, found := p.electionOf(i); found {
+		before.Events = slices.Insert(before.Events, 0, election)
+	}
 	for _, v := range p.in.Vacancies {
 		// A call that meets the loss of a leader may have been sent just before it.
 		if v.LostVotes != nil && v.Span.Overlaps(span{From: i.From, To: max(i.From, i.To) + p.in.Bounds.Sync}) {
@@ -87,6 +90,19 @@ func (p Precedents) Of(i verdict.Incident) (before verdict.Before) {
 		}
 	}
 	return before
+}
+
+// electionOf describes the last election, if it came just before a wrong answer. A new leader may serve before it has
+// applied its log, and other nodes forward to it.
+func (p Precedents) electionOf(i verdict.Incident) (election verdict.Event, found bool) {
+	justBefore := span{From: i.From - p.in.Bounds.Sync, To: i.From + 1}
+	for _, v := range p.in.Vacancies {
+		if i.Kind == verdict.Wrong && !v.Resumed && justBefore.Holds(v.Span.To) {
+			text := fmt.Sprintf("%s became the leader at %s.", v.New, words.Tenths(v.Span.To))
+			election, found = verdict.Event{T: v.Span.To, Text: text}, true
+		}
+	}
+	return election, found
 }
 
 // kindsFirst moves the first disruptive fault of each kind to the front, so that one frequent kind hides no other.

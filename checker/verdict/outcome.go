@@ -79,8 +79,24 @@ type Verdict struct {
 	Objective *Objective `json:"objective,omitempty"`
 }
 
-// AsExpected reports whether the verdict is the one that the scenario expects, or is Known.
-func (v Verdict) AsExpected() bool { return v.Expected == "" || v.Outcome == v.Expected || v.Known }
+// AsExpected reports whether the verdict is the one that the scenario expects, is Known, or says that the scenario is
+// not applicable.
+func (v Verdict) AsExpected() bool {
+	return v.Expected == "" || v.Outcome == v.Expected || v.Known || v.Cause == CauseNotApplicable
+}
+
+// NotApplicable is the result of a run that has a verdict with CauseNotApplicable.
+const NotApplicable = "not applicable"
+
+// WhyNotApplicable returns why the scenario of a run with these verdicts does not apply to its system, or "".
+func WhyNotApplicable(verdicts []Verdict) string {
+	for _, v := range verdicts {
+		if v.Cause == CauseNotApplicable {
+			return v.Reason
+		}
+	}
+	return ""
+}
 
 // Word returns the outcome for people: an objective is "met" or "missed".
 func (v Verdict) Word() string {
@@ -89,6 +105,8 @@ func (v Verdict) Word() string {
 		return "met"
 	case v.Objective != nil && v.Outcome == Violated:
 		return "missed"
+	case v.Cause == CauseNotApplicable:
+		return NotApplicable
 	}
 	return string(v.Outcome)
 }

@@ -174,6 +174,9 @@ const (
 	CauseFaultSkipped Cause = "fault-skipped"
 	// CauseFaultIdle: a fault was injected, but had no effect.
 	CauseFaultIdle Cause = "fault-idle"
+	// CauseNotApplicable: a fault of a built-in scenario disturbs something that this system does not use. The run
+	// neither passes nor fails.
+	CauseNotApplicable Cause = "not-applicable"
 	// CauseFaultUnmet: no client's call met a fault.
 	CauseFaultUnmet Cause = "fault-unmet"
 	// CauseConditionMissed: a Condition that the scenario requires did not occur.

@@ -231,6 +231,9 @@ type Fork struct {
 	Of *Fork `json:"of,omitempty"`
 }
 
+// IsBuiltIn reports whether the run's scenario is one of the catalog that the user has not changed.
+func (r Run) IsBuiltIn() bool { return r.Definition != "" }
+
 // Registry returns NAME@VERSION of the third-party registry that muster started for the run, or "".
 func (r Run) Registry() string {
 	// A live run has the release in place of the node, and again among its versions.

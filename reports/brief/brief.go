@@ -133,6 +133,10 @@ func describe(r run.Run, verdicts, all []verdict.Verdict) (b Brief) {
 	if holding > 0 {
 		b.Holding = words.Plural(holding, "other check holds.", "other checks hold.")
 	}
+	if why := verdict.WhyNotApplicable(all); why != "" {
+		b.Outcome = verdict.NotApplicable
+		b.Notes = append(b.Notes, Note{Label: verdict.NotApplicable, Text: why})
+	}
 	return b
 }
 
