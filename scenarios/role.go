@@ -59,6 +59,25 @@ func NodeOf(client string) Role { return Role(nodeOfPrefix + client) }
 // tag, see [Responsible].
 func ResponsibleFor(tag string) Role { return Role(responsiblePrefix + tag) }
 
+// IsResponsible reports whether the role is one of ResponsibleFor.
+func (r Role) IsResponsible() bool { return strings.HasPrefix(string(r), responsiblePrefix) }
+
+// WithRoles returns the fault with each of its roles replaced by those that replace returns.
+func (f Fault) WithRoles(replace func(Role) []Role) Fault {
+	replaced := func(roles []Role) (all []Role) {
+		for _, role := range roles {
+			all = append(all, replace(role)...)
+		}
+		return all
+	}
+	f.On = replaced(f.On)
+	f.Sides = slices.Clone(f.Sides)
+	for i, side := range f.Sides {
+		f.Sides[i] = replaced(side)
+	}
+	return f
+}
+
 // registrant matches the names of clients that register instances.
 var registrant = regexp.MustCompile(`^[ep][1-9][0-9]*$`)
 

@@ -65,24 +65,17 @@ func (s Scenario) As(profile Profile) (Scenario, error) {
 	s.Cluster.Arguments = append(slices.Clone(s.Cluster.Arguments), "--profile", string(profile))
 	if profile == Nacos1 {
 		s.Plan = slices.Clone(s.Plan)
-		for i := range s.Plan {
-			fault := &s.Plan[i].Fault
-			fault.On, fault.Sides = byService(fault.On), slices.Clone(fault.Sides)
-			for j := range fault.Sides {
-				fault.Sides[j] = byService(fault.Sides[j])
-			}
+		for i, step := range s.Plan {
+			s.Plan[i].Fault = step.Fault.WithRoles(byService)
 		}
 	}
 	return s, nil
 }
 
-// byService adapts roles to nacos1, where nodes are responsible for services instead of instances.
-func byService(roles []Role) []Role {
-	roles = slices.Clone(roles)
-	for i, role := range roles {
-		if role == ResponsibleFor(firstInstance) {
-			roles[i] = ResponsibleFor(firstService)
-		}
+// byService adapts a role to nacos1, where nodes are responsible for services instead of instances.
+func byService(role Role) []Role {
+	if role == ResponsibleFor(firstInstance) {
+		return Side(ResponsibleFor(firstService))
 	}
-	return roles
+	return Side(role)
 }

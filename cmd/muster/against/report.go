@@ -20,6 +20,7 @@ import (
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system"
+	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
 	"muster/model/run"
 	"muster/model/words"
@@ -311,6 +312,9 @@ func (c *comparison) describeReach(r *regression.Report) {
 	r.Exact.Reached = c.aim.Lines() - missed
 	for _, place := range unreached {
 		r.Unreached = append(r.Unreached, c.withLocalFile(place))
+	}
+	if advice := fit.SnapshotAdvice(c.builds.changed.Description); advice != "" && missed > 0 {
+		r.Notes = append(r.Notes, "Code for snapshots runs only if a node takes one; "+advice+".")
 	}
 	r.Exact.Unmeasured = c.aim.Unmeasured
 	if c.aim.Unmeasured > 0 {

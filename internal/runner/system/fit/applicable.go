@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -24,6 +25,10 @@ func Inapplicable(d system.Description, scenario scenarios.Scenario) string {
 		if why := ineffective(d, step.Fault); why != "" {
 			return why
 		}
+	}
+	testsOnlyPushes := isCalm(&scenario) && scenario.Load.Subscribers > 0
+	if testsOnlyPushes && d.Design.NoWatch {
+		return "it tests only subscribers, and " + d.Server.Name + " promises no pushes"
 	}
 	for property := range scenario.Expect {
 		promised := property != verdict.Exercised && d.Promises(property)
@@ -53,8 +58,12 @@ func ineffective(d system.Description, fault scenarios.Fault) string {
 
 // onlyOurs returns why a scenario does not fit a registry, or "" if it does.
 func onlyOurs(d system.Description, scenario scenarios.Scenario) string {
-	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.IsBuiltIn() && !onlyShortensLog(d, scenario)
+	ownFlags := len(scenario.Cluster.Arguments) > 0 && scenario.IsBuiltIn() && !shortensLog(scenario)
 	switch load := scenario.Load; {
+	case needsSnapshots(scenario) && len(shortLog(d)) == 0:
+		return "it needs snapshots within seconds; " +
+			cmp.Or(SnapshotAdvice(d), "muster knows of no setting of "+d.Server.Name+" for that")
+	case needsSnapshots(scenario) && !d.Can.SpeakNacos: // see withShortLog
 	case scenario.Cluster.Accounts != nil:
 		return "its clients log in with Nacos accounts"
 	case ownFlags || len(scenario.Cluster.Failpoints) > 0:

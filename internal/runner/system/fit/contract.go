@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"muster/checker/history"
 	"muster/checker/verdict"
@@ -17,7 +16,7 @@ import (
 // ToContract adapts a scenario to a registry. Clients renew at its interval unless they have their own, and only what
 // it promises is judged. A scenario without faults may also keep NoLoss and NoGhost. A long lease stretches the times.
 // The plan, expectations and bounds of a scenario file apply as written, whatever the registry promises; its defaults
-// follow the promises. If the registry has no leader, the roles Leader and Follower become Any.
+// follow the promises. Roles become those of the nodes that do the same work in this registry.
 //
 // ToContract returns an error for a scenario that needs muster's own node.
 func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
@@ -32,9 +31,8 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 	if !asWritten {
 		scenario = ScaleFor(d, scenario).Scenario(scenario)
 	}
-	if onlyShortensLog(d, scenario) && d.Can.StartNodes {
-		scenario.Cluster.Arguments = nil
-		scenario.Cluster.Settings = shortLog(d)
+	if shortensLog(scenario) {
+		scenario = withShortLog(d, scenario)
 	}
 	if scenario.IsDefault(fieldStartWithin) { // the registry's time to start has no room for it
 		scenario.Cluster.StartWithin = 0
@@ -60,18 +58,7 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 		}
 		return true
 	})
-	if !d.Design.Leads {
-		scenario.Plan = slices.Clone(scenario.Plan)
-		for i := range scenario.Plan {
-			fault := &scenario.Plan[i].Fault
-			followers := allButOne(*fault, scenario.Cluster.Nodes)
-			fault.On = leaderless(fault.On, followers)
-			fault.Sides = slices.Clone(fault.Sides)
-			for j := range fault.Sides {
-				fault.Sides[j] = leaderless(fault.Sides[j], followers)
-			}
-		}
-	}
+	scenario.Plan = aimed(d, scenario)
 	return scenario, nil
 }
 
@@ -132,35 +119,6 @@ func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
 		expect[verdict.Pushed] = verdict.Holds
 	}
 	scenario.Expect = expect
-}
-
-// leaderless replaces the roles Leader and Follower by Any, and Followers by other roles.
-func leaderless(roles, followers []scenarios.Role) (replaced []scenarios.Role) {
-	for _, role := range roles {
-		switch role {
-		case scenarios.Leader, scenarios.Follower:
-			replaced = append(replaced, scenarios.Any)
-		case scenarios.Followers:
-			replaced = append(replaced, followers...)
-		default:
-			replaced = append(replaced, role)
-		}
-	}
-	return replaced
-}
-
-// allButOne returns the roles that stand for a fault's Followers in a cluster without a leader.
-func allButOne(fault scenarios.Fault, nodes int) []scenarios.Role {
-	count := nodes - 1
-	for _, role := range slices.Concat(fault.On, slices.Concat(fault.Sides...)) {
-		switch {
-		case role == scenarios.Leader:
-			return scenarios.Side(scenarios.Others)
-		case role == scenarios.Follower, role == scenarios.Any, strings.HasPrefix(string(role), "node"):
-			count--
-		}
-	}
-	return slices.Repeat(scenarios.Side(scenarios.Any), max(count, 1))
 }
 
 // Unplanned fits the scenario of a search before its faults are drawn. It is judged as if it had faults.

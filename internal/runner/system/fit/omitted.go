@@ -165,6 +165,7 @@ func contractReasons(d system.Description) reasons {
 		fieldHeartbeats:     fmt.Sprintf("the clients of %s renew every %v", name, d.Timers.Renewal),
 		fieldVariety:        "the clients of " + name + " do not offer it",
 		"cluster.arguments": "they are flags of muster's own node",
+		"load.scripted":     "they use Nacos's API, so providers take their place",
 		fieldSubscribers:    name + " promises no pushes",
 		fieldRoles:          name + " has no leader, so any node takes their place",
 	}

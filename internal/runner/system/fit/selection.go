@@ -42,11 +42,13 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	}
 	for _, scenario := range chosen {
 		_, isFamily := scenario.Family()
+		isRefused := isFamily || d.Server.Is(system.KindFile) && scenario.IsBuiltIn()
 		switch why := Skips(released, scenario); {
-		case why != "" && wholeCatalog:
+		case why == "":
+		case wholeCatalog, scenario.IsImplied, isRefused && !isFamily && len(chosen) > 1:
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
-		case why != "" && isFamily, why != "" && d.Server.Is(system.KindFile) && scenario.IsBuiltIn():
+		case isRefused:
 			return all, &NotApplicableError{scenario.Name, d.Server.Name, why}
 		}
 		fitted, omitted, err := Adapt(d, scenario)

@@ -1,16 +1,21 @@
 package fit
 
 import (
+	"time"
+
 	"muster/internal/runner/system"
 	"muster/scenarios"
 )
 
-// onlyShortensLog reports whether a scenario of the catalog has no arguments but those for frequent snapshots, and can
-// do without them: the registry has its own settings for that, or the scenario also tests the shared services.
-func onlyShortensLog(d system.Description, scenario scenarios.Scenario) bool {
+// shortensLog reports whether a scenario of the catalog has no arguments but those for frequent snapshots.
+func shortensLog(scenario scenarios.Scenario) bool {
 	arguments := scenario.Cluster.Arguments
-	snapshots := scenario.IsBuiltIn() && len(arguments) == 2 && arguments[0] == "--snapshot-every"
-	return snapshots && (len(shortLog(d)) > 0 || scenario.Load.Variety.Shares())
+	return scenario.IsBuiltIn() && len(arguments) == 2 && arguments[0] == "--snapshot-every"
+}
+
+// needsSnapshots reports whether such a scenario tests nothing else. The others also test the shared services.
+func needsSnapshots(scenario scenarios.Scenario) bool {
+	return shortensLog(scenario) && !scenario.Load.Variety.Shares()
 }
 
 // shortLog returns the settings with which a registry takes snapshots and compacts most often.
@@ -22,4 +27,34 @@ func shortLog(d system.Description) map[string]string {
 		}
 	}
 	return settings
+}
+
+// SnapshotAdvice says how a system file can make snapshots frequent. It is empty for a file that does so or has nothing
+// on disk, and for any other system.
+func SnapshotAdvice(d system.Description) string {
+	hasDisk := d.Design.Persistent || d.Design.Disk
+	if !d.Server.Is(system.KindFile) || !hasDisk || len(shortLog(d)) > 0 {
+		return ""
+	}
+	return "to make snapshots frequent, give the system file a range with compacts: true"
+}
+
+// withShortLog replaces the arguments of a scenario that shortens the log by the registry's own settings.
+//
+// Its scripts delete something while a node is cut off. For a registry without Nacos's API, providers do that instead.
+// They make many changes, and none after the heal, which would hide what the node has missed.
+func withShortLog(d system.Description, s scenarios.Scenario) scenarios.Scenario {
+	if needsSnapshots(s) && !d.Can.SpeakNacos {
+		s.Load.Scripted = nil
+		v := &s.Load.Variety
+		v.Providers = 6
+		v.Pace = time.Second / 4
+		v.QuietFrom = s.Plan[len(s.Plan)-1].At - time.Second
+		v.QuietFor = s.Lasts - v.QuietFrom
+	}
+	if d.Can.StartNodes {
+		s.Cluster.Arguments = nil
+		s.Cluster.Settings = shortLog(d)
+	}
+	return s
 }

@@ -23,6 +23,7 @@ type Promises struct {
 	Persistent       bool               `json:"persistent"`
 	Disk             bool               `json:"disk"`
 	Linearizable     bool               `json:"linearizable"`
+	Rejoins          bool               `json:"rejoins,omitempty"`
 	Pushes           bool               `json:"pushes"`
 	Watches          bool               `json:"watches"`
 	Sessions         bool               `json:"sessions"`
@@ -58,6 +59,7 @@ func (f *File) promises() registries.Promises {
 		Election: p.Election, Retention: p.Retention,
 		Lease: p.Lease, Renewal: cmp.Or(p.Heartbeat, (p.Lease / 3).Truncate(time.Millisecond), nacosHeartbeat),
 	}
+	all.RefusesEmptyMembers = p.Leader && !p.Rejoins // Raft promises nothing once a voter has lost its disk
 	usual := history.DefaultBounds()
 	factor := time.Duration(system.Timers{Lease: all.Lease, Renewal: all.Renewal}.Stretch())
 	all.Slack = cmp.Or(p.ExpirySlack, factor*usual.ExpirySlack)
