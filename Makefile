@@ -36,7 +36,7 @@ go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 .PHONY: simulate test-conformance live regress scenarios verify test build install clean help
 .PHONY: build/muster build/registry build/workload
 
-simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
+simulate: build/muster ## simulate scenarios or groups (SCENARIO=failover SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
 # go test runs in the package's folder, so OUT must be absolute. Some CI systems export a SYSTEM of their own.

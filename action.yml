@@ -6,7 +6,7 @@ inputs:
   system:
     description: System file of your registry, if it has its own protocol or promises
   scenarios:
-    description: Scenario names or files, separated by spaces; defaults to the whole catalog
+    description: Scenarios, groups or files, and after the word except those to leave out; defaults to the whole catalog
   known:
     description: File of the failures that your team has accepted; they are shown, and do not fail the job
   seeds:

@@ -66,7 +66,7 @@ var tightBounds = history.Bounds{Converge: 15 * time.Second}
 
 // Catalog returns all scenarios, in the order in which they are listed and run.
 //
-// To add a scenario, append it to the list of its family, with a Name, a Claim and a Source, and try it with eight
+// To add a scenario, append it to the list that suits it, with a Name, a Claim and a Source, and try it with eight
 // seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry. Each part of
 // the claim needs a row in tools/patches/blunt/claims.txt.
 func Catalog() []Scenario {
@@ -296,6 +296,9 @@ func Find(name string) (Scenario, error) {
 			return s, nil
 		}
 		names = append(names, s.Name)
+	}
+	for _, t := range Topics() {
+		names = append(names, t.Name)
 	}
 	if guess := spelling.Guess(name, names); guess != "" {
 		return Scenario{}, fmt.Errorf("unknown scenario %q: %s", name, guess)

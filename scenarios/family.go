@@ -91,8 +91,9 @@ func (f Family) Entry() Scenario {
 }
 
 // Entries returns all of the catalog: its scenarios, and then the entry of each family.
-func Entries() []Scenario {
-	all := Catalog()
+func Entries() []Scenario { return append(Catalog(), familyEntries()...) }
+
+func familyEntries() (all []Scenario) {
 	for _, f := range Families() {
 		all = append(all, f.Entry())
 	}

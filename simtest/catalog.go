@@ -21,10 +21,10 @@ import (
 //   - a system file (see docs/reference/system-files.md);
 //   - the addresses of a running cluster with Nacos's API, as for -muster.target.
 //
-// Each of names is a scenario of muster's catalog, a scenario file, or a folder of such files. Without names it runs
-// the whole catalog, or a few scenarios with -short. Each scenario is a subtest with seeds as in [Run], which logs the
-// run's table and the path of its report. A scenario that cannot run on the registry is skipped, with the reason. If no
-// run passes or fails, the test fails.
+// Each of names is a scenario or a group of muster's catalog, a scenario file, or a folder of such files. Those after
+// the word "except" are left out. Without names it runs the whole catalog, or a few scenarios with -short. Each
+// scenario is a subtest with seeds as in [Run], which logs the run's table and the path of its report. A scenario that
+// cannot run on the registry is skipped, with the reason. If no run passes or fails, the test fails.
 //
 // By default, runs are simulated and judged exactly as by muster simulate. A scenario keeps its own disk, unless
 // -muster.disk is given.
@@ -114,10 +114,11 @@ func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	}
 	var located []string
 	for _, name := range names {
-		if _, err := scenarios.Find(name); err != nil {
+		_, isTopic := scenarios.FindTopic(name)
+		if _, err := scenarios.Find(name); err != nil && !isTopic && name != source.Except {
 			name = locate(name)
 		}
 		located = append(located, name)
 	}
-	return source.FindScenarios(located)
+	return source.Spec{}.FindScenarios(located)
 }

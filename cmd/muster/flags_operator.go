@@ -93,11 +93,11 @@ func (f *operatorFlags) offerUndo(command *cobra.Command, spec source.Spec) erro
 }
 
 // scenarios returns the scenarios that the arguments name. A watch has its own by default.
-func (f *operatorFlags) scenarios(names []string) ([]scenarios.Scenario, error) {
+func (f *operatorFlags) scenarios(spec source.Spec, names []string) ([]scenarios.Scenario, error) {
 	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || slices.Equal(names, []string{watch.Name})) {
 		return []scenarios.Scenario{watch}, nil
 	}
-	return source.FindScenarios(names)
+	return spec.FindScenarios(names)
 }
 
 // run completes a session from the flags, and runs it.

@@ -49,7 +49,7 @@ func TestFoldersAndSyntaxesOfScenarios(t *testing.T) {
 	for path, want := range map[string][]string{
 		folder: {"own-calm", "own-split", "commented"}, filepath.Join(folder, "b.jsonc"): {"commented"},
 	} {
-		chosen, err := source.FindScenarios([]string{path})
+		chosen, err := source.Spec{}.FindScenarios([]string{path})
 		require.NoError(t, err)
 		var names []string
 		for _, s := range chosen {
@@ -58,6 +58,6 @@ func TestFoldersAndSyntaxesOfScenarios(t *testing.T) {
 		require.Equal(t, want, names)
 	}
 	write("c.json", s.Text())
-	_, err := source.FindScenarios([]string{folder})
+	_, err := source.Spec{}.FindScenarios([]string{folder})
 	require.ErrorContains(t, err, "c.json both define a scenario commented")
 }

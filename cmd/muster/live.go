@@ -80,7 +80,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
 			if err := operator.offerUndo(command, s.Spec); err != nil || onlyUndoes {
 				return err
 			}
-			if s.Scenarios, err = operator.scenarios(names); err != nil {
+			if s.Scenarios, err = operator.scenarios(s.Spec, names); err != nil {
 				return err
 			}
 			if s.Scenarios, err = source.OnlyScenarios(s.Scenarios, only); err != nil {

@@ -45,7 +45,7 @@ func ownScenario(t *testing.T, names ...string) string {
 }
 
 func TestScenariosOfFilesAreChosen(t *testing.T) {
-	chosen, err := source.FindScenarios([]string{"split", ownScenario(t, "mine", "yours"), "split"})
+	chosen, err := source.Spec{}.FindScenarios([]string{"split", ownScenario(t, "mine", "yours"), "split"})
 	require.NoError(t, err)
 	var names []string
 	for _, s := range chosen {

@@ -38,6 +38,10 @@ A run whose fault was skipped or had no effect is shown as not measured, and cou
 			if c.Publish != "" && !command.Flags().Changed("seeds") {
 				c.Seeds = registries.PublishedSeeds
 			}
+			var err error
+			if c.Scenarios, err = registries.WithTables(c.Scenarios); err != nil {
+				return err
+			}
 			c.Registries, c.Stdout, c.Stderr = names, command.OutOrStdout(), command.ErrOrStderr()
 			return c.Run(command.Context())
 		},
@@ -46,7 +50,7 @@ A run whose fault was skipped or had no effect is shown as not measured, and cou
 	seedFlag(command, &c.Seed, 1, "the first seed")
 	countFlag(command, &c.Seeds, "seeds", "", 1, "how many consecutive seeds")
 	countFlag(command, &c.Jobs, "jobs", "j", 1, "how many live runs to make in parallel; they slow each other down")
-	flags.StringSliceVar(&c.Scenarios, "scenario", registries.Scenarios(), "the `SCENARIOS` to run")
+	flags.StringSliceVar(&c.Scenarios, "scenario", registries.Scenarios(), "the `SCENARIOS` or groups to run")
 	flags.StringSliceVar(&c.Stages, "stage", []string{scenarios.StageLive, scenarios.StageSimulated},
 		"the `STAGES` to use: live (real processes) or simulated")
 	flags.StringVar(&c.Node, "node", "", "main `package` of your own registry, to compare with the named ones")

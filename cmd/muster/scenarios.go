@@ -20,8 +20,11 @@ func newScenariosCommand() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "scenarios [SCENARIO...]",
 		Short: "List the built-in scenarios, faults, defects or known bugs",
-		Long: `Lists the named scenarios, or the whole catalog, with the claim that each one tests. Given a system
-file, it checks that file without starting anything, and lists the scenarios that apply.
+		Long: `Lists the named scenarios, or the whole catalog by group, with the claim that each one tests. Given a
+system file, it checks that file without starting anything, and lists the scenarios that apply.
+
+A group, such as failover, stands for its scenarios in every command. Scenarios and groups after the word "except" are
+left out; with nothing before that word, they are left out of the whole catalog.
 
 Your own file needs only a plan of faults (--faults lists them). The other fields (--fields) have defaults, which --yaml
 and --json fill in. You can also save the closest scenario with one of these flags, then rename and edit it.
@@ -30,6 +33,7 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 .jsonc. JSON may have comments and trailing commas. Write times as text ("at": "15s") or as nanoseconds ("at_ns":
 15000000000). With the file that --schema prints, editors complete and check the fields.`,
 		Example: `  muster scenarios                                  # names and claims
+  muster scenarios failover except crashes          # what these words select
   muster scenarios --json leader-killed             # its cluster, load, plan and expected verdicts
   muster scenarios --json zone-cut-off > zone.json  # edit it, then: muster simulate zone.json
   muster scenarios --yaml zone-cut-off > zone.yaml  # the same in YAML
@@ -71,12 +75,9 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 					return err
 				}
 			}
-			chosen, err := source.FindScenarios(names)
+			chosen, err := source.Spec{}.FindScenarios(names)
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
-			}
-			if len(names) == 0 && !asJSON && !asYAML {
-				chosen = append(scenarios.Entries(), scenarios.ApplicationCatalog()...)
 			}
 			for i, s := range chosen {
 				if _, isFamily := s.Family(); isFamily && (asJSON || asYAML) {
@@ -96,6 +97,8 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 				return scenarioscmd.WriteJSON(out, chosen)
 			case asYAML:
 				return scenarioscmd.WriteYAML(out, chosen)
+			case len(names) == 0:
+				return scenarioscmd.ListByGroup(out)
 			default:
 				return scenarioscmd.List(out, chosen)
 			}
@@ -114,6 +117,11 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 // completeScenarios offers the catalog's names, with their claims, to the shell.
 func completeScenarios(_ *cobra.Command, given []string, start string) ([]string, cobra.ShellCompDirective) {
 	var offers []string
+	for _, t := range scenarios.Topics() {
+		if !slices.Contains(given, t.Name) && strings.HasPrefix(t.Name, start) {
+			offers = append(offers, t.Name+"\ta group: "+t.About)
+		}
+	}
 	for _, s := range slices.Concat(scenarios.Entries(), scenarios.ApplicationCatalog()) {
 		if !slices.Contains(given, s.Name) && strings.HasPrefix(s.Name, start) {
 			offers = append(offers, s.Name+"\t"+s.Claim)

@@ -15,8 +15,8 @@ import (
 )
 
 const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulated machines and judges them.
-A SCENARIO is a name, a YAML or JSON file, or a folder of such files (see muster scenarios --help). The same build
-and seed give the same run, bit for bit; --verify checks that.
+A SCENARIO is a name, a group, a YAML or JSON file, or a folder of such files; those after the word "except" are left
+out (see muster scenarios --help). The same build and seed give the same run, bit for bit; --verify checks that.
 
 The catalog ends with three families: every-place, every-message and every-pair. Each makes many short runs from what
 it sees the system do, stops after three failures, and keeps only those.
@@ -93,6 +93,8 @@ func newSimulateCommand() *cobra.Command {
 		Long:        simulateHelp,
 		Example: `  muster simulate
   muster simulate leader-isolated --seed 7
+  muster simulate failover clocks except split     # two groups, without one scenario
+  muster simulate except families                  # the catalog without one group
   muster simulate leader-isolated clock-skew --seeds 20 --jobs 4 --out sweep
   muster simulate silent-clients --defect liveness/neverExpire
   muster simulate far-leader --seeds 8 --defect consensus/ackBeforeCommit
@@ -107,7 +109,7 @@ func newSimulateCommand() *cobra.Command {
   muster simulate calm --node ../other/registry    # your own implementation of Nacos's API`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) error {
-			chosen, err := source.FindScenarios(names)
+			chosen, err := f.spec.FindScenarios(names)
 			if err != nil {
 				return err
 			}
@@ -142,6 +144,7 @@ func newSimulateCommand() *cobra.Command {
 			r.Share = !alone
 			b := newBatch(command, r)
 			b.Resume = !f.again && !r.Verify && !r.Checkpoints
+			b.NamesUnrunCode = len(names) == 0 || names[0] == source.Except
 			return b.Report(command.Context(), f.out, jobs)
 		},
 	}

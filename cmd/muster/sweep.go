@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/cmd/muster/sweep"
-	"muster/internal/runner/system/source"
 )
 
 const sweepHelp = `Runs scenarios with many seeds, on one computer or several, and counts each kind of failure.
@@ -39,7 +38,7 @@ func newSweepCommand() *cobra.Command {
   muster sweep --seeds 100000 --listen 10.0.0.1:4222    # prints the command for other computers`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(command *cobra.Command, names []string) (err error) {
-			if s.Scenarios, err = source.FindScenarios(names); err != nil {
+			if s.Scenarios, err = s.Spec.FindScenarios(names); err != nil {
 				return err
 			}
 			s.Version, s.Stdout, s.Stderr = version(), command.OutOrStdout(), command.ErrOrStderr()

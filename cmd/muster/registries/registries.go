@@ -18,6 +18,7 @@ import (
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/source"
 	"muster/model/markdown"
 	"muster/model/run"
 	"muster/reports"
@@ -64,15 +65,31 @@ func Scenarios() (names []string) {
 	return names
 }
 
+// WithTables returns the scenarios with a table that the values of --scenario select.
+func WithTables(names []string) (selected []string, _ error) {
+	chosen, err := source.Spec{}.FindScenarios(names)
+	if err != nil {
+		return nil, fmt.Errorf("--scenario: %w", err)
+	}
+	choices := strings.Join(Scenarios(), ", ")
+	for _, s := range chosen {
+		switch {
+		case slices.Contains(Scenarios(), s.Name):
+			selected = append(selected, s.Name)
+		case !s.IsImplied:
+			return nil, fmt.Errorf("--scenario %q has no table; choose from %s", s.Name, choices)
+		}
+	}
+	if len(selected) == 0 && len(names) > 0 {
+		return nil, fmt.Errorf("--scenario selects none that has a table; choose from %s", choices)
+	}
+	return selected, nil
+}
+
 func (c Comparison) check() error {
 	for _, stage := range c.Stages {
 		if stage != scenarios.StageLive && stage != scenarios.StageSimulated {
 			return fmt.Errorf("--stage must be %s or %s, got %q", scenarios.StageLive, scenarios.StageSimulated, stage)
-		}
-	}
-	for _, name := range c.Scenarios {
-		if !slices.Contains(Scenarios(), name) {
-			return fmt.Errorf("--scenario %q has no table; choose from %s", name, strings.Join(Scenarios(), ", "))
 		}
 	}
 	if c.Publish == "" {

@@ -1,5 +1,5 @@
 // Package scenarios implements muster scenarios. It prints scenarios, defects, the references of faults and fields, and
-// the JSON Schema of scenario files. The commands that run scenarios also use [Choose].
+// the JSON Schema of scenario files.
 package scenarios
 
 import (
@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"muster/model/words"
 	"muster/scenarios"
 )
 
@@ -21,6 +22,31 @@ func List(w io.Writer, chosen []scenarios.Scenario) error {
 		fmt.Fprintf(w, "%-*s  %s\n", width, s.Name, s.Claim)
 	}
 	return nil
+}
+
+// ListByGroup prints all built-in scenarios below their groups. A scenario has its claim only in its first group.
+func ListByGroup(w io.Writer) error {
+	const indent = 31 // the longest name fits
+	var text strings.Builder
+	isListed := map[string]bool{}
+	for _, topic := range scenarios.Topics() {
+		fmt.Fprintf(&text, "%s: %s\n", topic.Name, topic.About)
+		var others []string
+		for _, s := range topic.Members() {
+			if isListed[s.Name] {
+				others = append(others, s.Name)
+				continue
+			}
+			isListed[s.Name] = true
+			fmt.Fprintf(&text, "%-*s%s\n", indent, "  "+s.Name, s.Claim)
+		}
+		if len(others) > 0 {
+			fmt.Fprintln(&text, strings.Join(words.Hanging("  also ", strings.Join(others, ", "), words.Width), "\n"))
+		}
+		text.WriteString("\n")
+	}
+	_, err := fmt.Fprintln(w, text.String()+"Commands take scenarios and groups: muster simulate failover disks except split")
+	return err
 }
 
 // ListDefects prints each defect of the node, with what detects it.

@@ -18,6 +18,7 @@ import (
 	"muster/internal/runner/runs"
 	"muster/model/progress"
 	"muster/model/run"
+	"muster/model/words"
 	"muster/reports"
 	"muster/reports/brief"
 	"muster/reports/terminal"
@@ -36,6 +37,9 @@ type Batch struct {
 	// IsOpenEnded is set for a run that lasts until the user ends it, in a folder that no other command would choose.
 	// It gets no estimate, and other commands do not wait for it.
 	IsOpenEnded bool
+	// NamesUnrunCode ends the report with the largest parts of the user's server that no run has reached. That says
+	// something only of a whole catalog, so a batch that is resumed or stopped leaves it out.
+	NamesUnrunCode bool
 	// Verbose also prints each verdict with its counts, and the figures that objectives can limit.
 	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
@@ -119,7 +123,17 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 			return fmt.Errorf("--out must be a writable folder with some free space: %w", err)
 		}
 	}
+	unrun := func() []run.Omission { return nil }
+	if b.NamesUnrunCode && len(finished) == 0 {
+		if unrun, err = b.watchCode(ctx); err != nil {
+			return err
+		}
+	}
 	results, stopped := b.Run(ctx, pending)
+	var untested []run.Omission
+	if stopped == nil && ctx.Err() == nil {
+		untested = unrun()
+	}
 
 	code := exit.OK
 	var failed []error
@@ -138,8 +152,11 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 			folders = append(folders, folder)
 		}
 	}
-	unrecorded := b.recordNotRun(out, jobs, finished)
+	unrecorded := b.recordNotRun(out, jobs, finished, untested...)
 	shown, err := b.show(context.WithoutCancel(ctx), out, folders)
+	for _, o := range untested {
+		fmt.Fprint(b.Stdout, words.Paragraph(o.What+": "+o.Why))
+	}
 	err = cmp.Or(err, unrecorded)
 	switch {
 	case runner.DiskFull(stopped) != nil:
@@ -251,6 +268,9 @@ func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int,
 	for _, r := range results {
 		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
 	}
+	if len(results) > 0 && !slices.ContainsFunc(results, reports.Result.IsApplicable) {
+		code = exit.Failed
+	}
 	table, screen := w, terminal.Screen(w)
 	if screen != nil {
 		table = screen
@@ -307,7 +327,7 @@ func describe(result runner.Result) string {
 	case !result.Judged:
 		return summary.EndedEarly()
 	}
-	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 {
+	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 || !summary.IsApplicable() {
 		return b.Result()
 	}
 	if result.Tally != nil {

@@ -171,14 +171,16 @@ func (b Batch) markUnfinished(out string, jobs []scenarios.Job, finished map[str
 	return err
 }
 
-// recordNotRun lists in out the scenarios that were skipped or lack a finished run, for the overview. Like the
-// overview, it keeps what earlier commands left about other scenarios.
-func (b Batch) recordNotRun(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
-	var notRun []run.Omission
+// recordNotRun lists in out the scenarios that were skipped or lack a finished run, and further omissions, for the
+// overview. Like the overview, it keeps what earlier commands left about other scenarios.
+func (b Batch) recordNotRun(
+	out string, jobs []scenarios.Job, finished map[string]run.Folder, notRun ...run.Omission,
+) error {
 	if b.Runner.System != nil {
-		notRun = slices.Clone(b.Runner.System.NotRun)
+		notRun = slices.Concat(b.Runner.System.NotRun, notRun)
 	}
-	asked := map[string]bool{preparation: true}
+	hasNewRuns := len(finished) < len(jobs) // they may be of other code, or reach more of it
+	asked := map[string]bool{preparation: true, unrunCode: hasNewRuns}
 	for _, o := range notRun {
 		asked[o.What] = true
 	}

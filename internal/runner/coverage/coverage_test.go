@@ -104,6 +104,19 @@ func TestSummary(t *testing.T) {
 	assert.Equal(t, coverage.Summary{Rows: []coverage.Row{want}}, after)
 }
 
+func TestUnrunNamesTheLargestPartsFirst(t *testing.T) {
+	blocks, reached := measure(t, build(t), nil, "5")
+	var names []string
+	for _, part := range blocks.Unrun(reached) {
+		names = append(names, part.String())
+	}
+	// The other branches only print or panic, and nothing calls Dropped.
+	require.Equal(t, []string{"a branch of main (" + marked(t, "error")[0] + ")"}, names)
+	all := blocks.Unrun(nil)
+	require.Regexp(t, `^main \(main.go:\d+\)$`, all[0].String())
+	require.Greater(t, all[0].Statements, all[1].Statements)
+}
+
 func output(t *testing.T, name string, arguments ...string) string {
 	out, err := exec.Command(name, arguments...).CombinedOutput()
 	require.NoError(t, err, "%s", out)

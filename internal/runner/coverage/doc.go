@@ -6,6 +6,7 @@
 //	blocks.go   assigns probes to these blocks, by their lines
 //	profile.go  records all programs of a process, and writes a file for go tool cover
 //	summary.go  prints the table by package, and the error branches that never ran
+//	unrun.go    finds the largest parts that never ran
 //
 // Probes are in optimized code, which has one line for each basic block and call. So the result is approximate.
 package coverage

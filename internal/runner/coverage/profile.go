@@ -108,7 +108,7 @@ func (p *Profile) Narrow(program sim.Program, files []guest.Source) (covered int
 	for _, file := range files {
 		kept[file.Name] = true
 	}
-	known.update(program.Probes())
+	known.reached.Merge(ReachedBy(program.Probes()))
 	known.blocks = slices.DeleteFunc(known.blocks, func(b *Block) bool { return !kept[b.File] })
 	for _, b := range known.blocks {
 		if b.In(known.reached) {
@@ -116,15 +116,6 @@ func (p *Profile) Narrow(program sim.Program, files []guest.Source) (covered int
 		}
 	}
 	return covered
-}
-
-// update adds the probes that this process has reached.
-func (p *profiled) update(probes *sim.Probes) {
-	for probe, reached := range probes.Reached() {
-		if reached {
-			p.reached.Add(probe)
-		}
-	}
 }
 
 // Write writes what has been reached so far, in the format of go test -coverprofile. It leaves out the programs that
@@ -150,7 +141,7 @@ func (p *Profile) Write() error {
 	}
 	add(p.idle, nil)
 	for probes, program := range p.programs {
-		program.update(probes)
+		program.reached.Merge(ReachedBy(probes))
 		if len(program.reached) > 0 {
 			add(program.blocks, program.reached)
 		}

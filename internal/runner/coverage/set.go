@@ -3,10 +3,22 @@ package coverage
 import (
 	"iter"
 	"math/bits"
+
+	"muster/sim"
 )
 
 // Set holds probes of one program, with a bit for each. The zero value is empty.
 type Set []byte
+
+// ReachedBy returns the probes that the closed worlds of this process have reached.
+func ReachedBy(probes *sim.Probes) (s Set) {
+	for probe, isReached := range probes.Reached() {
+		if isReached {
+			s.Add(probe)
+		}
+	}
+	return s
+}
 
 // Has reports whether the set holds a probe.
 func (s Set) Has(probe int) bool { return probe/8 < len(s) && s[probe/8]&(1<<(probe%8)) != 0 }

@@ -52,6 +52,6 @@ func (s *Stage) failedToStart(ctx context.Context, cluster scenarios.Cluster, p 
 			"clients register made-up addresses, and health checks would probe them on this host's network; "+
 			"it printed %q", s.options.Node, flag, l.reason, line)
 	}
-	return fmt.Errorf("%s does not accept the flag %s, which this scenario needs; it printed %q",
-		s.options.Node, flag, line)
+	return fmt.Errorf("%s does not accept the flag %s, which this scenario needs; it printed %q\n%s",
+		s.options.Node, flag, line, system.OtherServerAdvice)
 }

@@ -56,6 +56,9 @@ type Server struct {
 	Settings     Settings
 }
 
+// OtherServerAdvice follows the error of a --node that does not accept the flags of muster's node.
+const OtherServerAdvice = "a server with other flags or its own API needs --system FILE; see docs/your-server.md"
+
 // Program is a main package of the user's.
 type Program struct {
 	// Package is empty if there is no such program.

@@ -55,7 +55,7 @@ func (s *System) Supported(
 			s.Server.ID, ErrUnknownFlag, flag, strings.Join(needing[flag], ", ")))
 	}
 	if len(able) == 0 {
-		return nil, notRun, errors.Join(refusals...)
+		return nil, notRun, fmt.Errorf("%w\n%s", errors.Join(refusals...), system.OtherServerAdvice)
 	}
 	for _, refusal := range refusals {
 		fmt.Fprintf(log, "skipped: %v\n", refusal)

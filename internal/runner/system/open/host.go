@@ -28,9 +28,9 @@ func Host(ctx context.Context, spec source.Resolved) (fit.Host, error) {
 	return host, nil
 }
 
-// keepRunnable returns the error of fit.OnHost for the first scenario that cannot run live. If mayDrop is set, it moves
-// such scenarios to NotRun instead. It writes to log which optional faults the others will skip, and records that
-// their claims are then not judged.
+// keepRunnable returns the error of fit.OnHost for the first scenario that cannot run live. If mayDrop is set, or the
+// scenario is implied, it moves it to NotRun instead. It writes to log which optional faults the others will skip, and
+// records that their claims are then not judged.
 func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDrop bool, log io.Writer) error {
 	if !fit.RunsOnHost(spec.Description) {
 		return nil
@@ -39,7 +39,7 @@ func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDr
 	for _, s := range all.Scenarios {
 		refusal, isRefused := errors.AsType[*fit.NotApplicableError](fit.OnHost(spec.Description, s, host))
 		switch {
-		case isRefused && mayDrop:
+		case isRefused && (mayDrop || s.IsImplied):
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: refusal.Why})
 		case isRefused:
 			return refusal

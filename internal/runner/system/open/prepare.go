@@ -43,6 +43,9 @@ func Prepare(
 		return nil, nil, err
 	}
 	printSkipped(d, log, fitted.NotRun)
+	if len(fitted.Scenarios) == 0 && len(chosen) > 0 {
+		return nil, nil, fmt.Errorf("none of these scenarios applies to %s", d.Server.Name)
+	}
 	upgrades := slices.ContainsFunc(fitted.Scenarios, fit.Upgrades)
 	if d.Server.Next != nil && !upgrades {
 		return nil, nil, errors.New("--node-next needs a scenario that upgrades nodes, such as rolling-upgrade")

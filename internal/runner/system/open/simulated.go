@@ -36,6 +36,14 @@ func Simulated(spec source.Resolved, built *simulated.Programs) *System {
 	}
 }
 
+// WithPrograms returns a copy of a simulated system that runs other programs, which must make the same runs.
+func (s *System) WithPrograms(built *simulated.Programs) *System {
+	other := *s
+	other.Programs = built
+	other.NewStage = Simulated(s.Resolved, built).NewStage
+	return &other
+}
+
 // Again returns the system of a simulated run. It prefers the very guests that the run used, if they are muster's own
 // and still cached, and fails if those can no longer run. Otherwise it builds the current sources, like New.
 func Again(ctx context.Context, r run.Run, log io.Writer) (*System, error) {

@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"muster/internal/runner/runs"
@@ -14,9 +15,65 @@ import (
 
 // This file finds the scenarios that a user names.
 
-// FindScenarios returns the scenarios given by name or file, without duplicates. It returns none for no names.
-func FindScenarios(names []string) ([]scenarios.Scenario, error) {
-	var chosen []scenarios.Scenario
+// Except is the word among the names of scenarios after which they are left out.
+const Except = "except"
+
+// FindScenarios returns the scenarios that names of scenarios, groups, files and folders select, without duplicates.
+// Those after [Except] are left out; if nothing precedes it, they are left out of the system's whole catalog. It returns
+// none for no names.
+func (s Spec) FindScenarios(names []string) ([]scenarios.Scenario, error) {
+	at := slices.Index(names, Except)
+	if at < 0 {
+		return namedByAny(names)
+	}
+	if at == len(names)-1 || slices.Contains(names[at+1:], Except) {
+		return nil, fmt.Errorf("%s must come once, before what is left out, as in: failover %[1]s split", Except)
+	}
+	chosen, err := namedByAny(names[:at])
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case at > 0:
+	case s.Applications.Any():
+		chosen = implied(scenarios.ApplicationCatalog())
+	default:
+		chosen = implied(scenarios.Entries())
+	}
+	for _, name := range names[at+1:] {
+		unwanted, err := nameToLeaveOut(name, chosen)
+		if err != nil {
+			return nil, err
+		}
+		chosen = slices.DeleteFunc(chosen, func(c scenarios.Scenario) bool { return indexOf(unwanted, c.Name) >= 0 })
+	}
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("no scenario is left of %q", strings.Join(names, " "))
+	}
+	return chosen, nil
+}
+
+// nameToLeaveOut is like named, but also knows the names of the chosen scenarios, which may be those of files.
+func nameToLeaveOut(name string, chosen []scenarios.Scenario) ([]scenarios.Scenario, error) {
+	if at := indexOf(chosen, name); at >= 0 {
+		return []scenarios.Scenario{chosen[at]}, nil
+	}
+	return named(name)
+}
+
+func indexOf(all []scenarios.Scenario, name string) int {
+	return slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == name })
+}
+
+func implied(all []scenarios.Scenario) []scenarios.Scenario {
+	for i := range all {
+		all[i].IsImplied = true
+	}
+	return all
+}
+
+// namedByAny returns the scenarios that any of the names selects, without duplicates.
+func namedByAny(names []string) (chosen []scenarios.Scenario, _ error) {
 	from := map[string]string{}
 	for _, name := range names {
 		found, err := named(name)
@@ -24,12 +81,17 @@ func FindScenarios(names []string) ([]scenarios.Scenario, error) {
 			return nil, err
 		}
 		for _, s := range found {
-			if other, there := from[s.Name]; there && other != name {
-				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
-			} else if !there {
+			other, isChosen := from[s.Name]
+			if !isChosen {
 				chosen = append(chosen, s)
+				from[s.Name] = name
+				continue
 			}
-			from[s.Name] = name
+			first := &chosen[indexOf(chosen, s.Name)]
+			if isFromFile := first.File != "" || s.File != ""; isFromFile && other != name {
+				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
+			}
+			first.IsImplied = first.IsImplied && s.IsImplied
 		}
 	}
 	return chosen, nil
@@ -50,11 +112,14 @@ func OnlyScenarios(all []scenarios.Scenario, name string) ([]scenarios.Scenario,
 	return nil, fmt.Errorf("unknown scenario %q: %s", name, spelling.Hint(name, names))
 }
 
-// named returns the catalog's scenario with that name, or the scenarios in that file or folder.
+// named returns the catalog's scenario with that name, or the scenarios in that group, file or folder.
 func named(name string) ([]scenarios.Scenario, error) {
-	// A folder may be older than the scenario for applications that has its name.
+	// A folder may be older than the group, or the scenario for applications, that has its name.
 	if s, err := scenarios.Find(name); (err != nil || s.Applications.Any()) && runs.HoldsScenarios(name) {
 		return runs.ReadScenarios(name)
+	}
+	if topic, isTopic := scenarios.FindTopic(name); isTopic {
+		return implied(topic.Members()), nil
 	}
 	if systemfile.Is(name) {
 		return nil, fmt.Errorf("%s is a system file, not a scenario; try leader-killed --system %[1]s", name)
