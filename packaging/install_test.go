@@ -155,10 +155,7 @@ func TestToolOfAnotherModule(t *testing.T) {
 		"GIT_CONFIG_VALUE_0=https://github.com/example/",
 	}
 	shell(t, server, nil, "git clone -q '"+root(t)+"' muster && git -C muster checkout -q -B main")
-	shell(t, t.TempDir(), environment, `go mod init example.com/shop
-		go mod edit -replace muster=`+public+`@main
-		go get -tool muster/cmd/muster
-		go list -deps tool >/dev/null`)
+	followInstallation(t, environment)
 
 	shell(t, published, environment, "make module MODULE="+public)
 	require.Equal(t, public+"\n", shell(t, published, environment, "go list -m"))
@@ -176,6 +173,22 @@ func TestToolOfAnotherModule(t *testing.T) {
 	muster := strings.TrimSpace(shell(t, project, environment, "go tool -n muster"))
 	useEverything(t, muster, environment)
 	runOwnProgram(t, muster, environment)
+}
+
+// followInstallation runs the manual's lines for another module, up to the build. A module that depends on that one
+// must still load.
+func followInstallation(t *testing.T, environment []string) {
+	page, err := os.ReadFile("../docs/install.md")
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(page), "## From another module")
+	recipe := strings.NewReplacer("OWNER", "example", "go install", "go list -deps").
+		Replace(strings.Split(section, "```")[1])
+	shop := t.TempDir()
+	said := shell(t, shop, environment, "go mod init example.com/shop"+recipe)
+	require.Contains(t, said, "muster/cmd/muster\n")
+	shell(t, t.TempDir(), environment, `go mod init example.com/customer
+		go mod edit -require example.com/shop@v0.0.0 -replace 'example.com/shop=`+shop+`'
+		go list -mod=mod -m all`)
 }
 
 // goSetting returns NAME=value of a setting of the go command that another HOME would change.
