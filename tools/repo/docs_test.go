@@ -92,11 +92,11 @@ func TestIndexListsEveryPage(t *testing.T) {
 
 func TestManualStaysShort(t *testing.T) {
 	t.Chdir(root)
-	const maxBytes = 400_000
+	const maxBytes = 398_000
 	size := 0
 	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
 		if err == nil && filepath.Ext(path) == ".md" {
-			size += len(readText(t, path))
+			size += len(strings.ReplaceAll(readText(t, path), "muster/", "")) // make module lengthens that prefix
 		}
 		return err
 	}))
