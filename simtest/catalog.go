@@ -30,7 +30,8 @@ import (
 // -muster.disk is given.
 //
 // With -muster.target, the same subtests run on that cluster, one at a time, as with muster live. A scenario with
-// faults then needs -muster.commands and -muster.allow-faults. See docs/reference/conformance.md.
+// faults is then skipped without -muster.commands and -muster.allow-faults, and if that leaves none, calm runs instead.
+// See docs/reference/conformance.md.
 //
 // The failures in testdata/simtest/known.yaml, or in the file that -muster.known names, are logged and do not fail the
 // test. Neither do those that a system file names; see docs/reference/known-failures.md.

@@ -46,6 +46,7 @@ type target struct {
 // targetOf returns the cluster that the flags or the argument of Catalog name, or nil. It contacts nothing.
 func targetOf(program string) (_ *target, err error) {
 	on := &target{addresses: *targetFlag}
+	on.AllowsFaults = *allowsFaults
 	if _, err := live.ParseTargets(program); err == nil && !exists(program) {
 		on.addresses = cmp.Or(on.addresses, program)
 		program = ""
@@ -91,10 +92,21 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 		t.Fatal(err)
 	}
 	seeds := chooseSeeds(nil, flag.Lookup("test.run").Value.String()) // a saved seed would not repeat its failure
-	if err := on.recordSkipped(t, chosen, seeds, out); err != nil {
+	selected, err := on.Select(chosen, seeds, "-muster.")
+	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range chosen {
+	if err := on.recordSkipped(t, selected, seeds, out); err != nil {
+		t.Fatal(err)
+	}
+	defer fmt.Print(selected.Notice) // without -v, go test shows neither skips nor the log of a test that passes
+	for _, withheld := range selected.NotRun {
+		t.Run(withheld.What, func(t *testing.T) {
+			defer all.count(t)
+			t.Skip(withheld.Why)
+		})
+	}
+	for _, s := range selected.Scenarios {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
 			fitted, err := on.fit(s, seeds)
@@ -121,14 +133,14 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 }
 
 // recordSkipped lists the scenarios that cannot run in out, so that its index and its JUnit file name them.
-func (on *target) recordSkipped(t *testing.T, chosen []scenarios.Scenario, seeds []uint64, out string) error {
+func (on *target) recordSkipped(t *testing.T, selected operated.Selection, seeds []uint64, out string) error {
 	release, err := runs.Claim(t.Context(), out, t.Output())
 	if err != nil {
 		return err
 	}
 	defer release()
-	var skipped []run.Omission
-	for _, s := range chosen {
+	skipped := slices.Clone(selected.NotRun)
+	for _, s := range selected.Scenarios {
 		if _, err := on.fit(s, seeds); err != nil {
 			skipped = append(skipped, run.Omission{Kind: run.NotRun, What: s.Name, Why: err.Error()})
 		}
@@ -158,23 +170,18 @@ func (on *target) fit(s scenarios.Scenario, seeds []uint64) (scenarios.Scenario,
 	if _, isFamily := s.Family(); isFamily {
 		return s, fmt.Errorf("%s is a family of runs, and needs simulated machines", s.Name)
 	}
-	if !operated.HasFaults(s) {
-		spec, err := on.Spec.Resolve()
-		if err != nil {
-			return s, err
-		}
-		fitted, _, err := fit.Adapt(spec.Description, s)
-		return fitted, err
+	if operated.HasFaults(s) {
+		return on.Fit(s, seeds...)
 	}
-	if on.Commands == nil {
-		return s, fmt.Errorf("%s injects faults, which the target gets only with -muster.commands and "+
-			"-muster.allow-faults", s.Name)
+	spec, err := on.Spec.Resolve()
+	if err != nil {
+		return s, err
 	}
-	fitted, err := on.Fit(s, seeds...)
-	if err == nil && !*allowsFaults {
-		err = fmt.Errorf("%s harms the target, so it needs -muster.allow-faults", s.Name)
+	fitted, err := fit.All(spec.Description, []scenarios.Scenario{s})
+	if err != nil {
+		return s, err
 	}
-	return fitted, err
+	return fitted.Scenarios[0], nil
 }
 
 // undoTime is what go test's timeout must leave for undoing the faults and removing the run's data.

@@ -66,9 +66,6 @@ func (f *operatorFlags) check(command *cobra.Command, s livecmd.Session) error {
 		return errors.New("--allow-faults and --dry-run need --commands, a file with your commands for the faults")
 	case f.dryRun && f.undo != "" && f.undo != livecmd.UndoList:
 		return fmt.Errorf("--dry-run changes nothing, so it cannot be combined with --undo %s", f.undo)
-	case f.commands != "" && !f.allow && !f.dryRun:
-		return errors.New("--commands harms the target, so it needs --allow-faults; " +
-			"to see the commands first, use --dry-run")
 	}
 	return nil
 }
@@ -107,6 +104,7 @@ func (f *operatorFlags) run(ctx context.Context, session livecmd.Session) (err e
 	}
 	session.Watches = f.watch
 	session.For = f.length
+	session.AllowsFaults = f.allow
 	if f.commands != "" {
 		if session.Commands, err = runbook.Read(f.commands, operated.Hosts(session.Spec.Target)); err != nil {
 			return fmt.Errorf("--commands: %w", err)

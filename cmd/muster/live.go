@@ -31,8 +31,9 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 
 --node builds your own registry for this host and runs it (see docs/reference/conformance.md).
 
---target points the clients at a running cluster. By default it is not harmed, and faults are refused. The clients
-change only what the run has created, and remove it at the end. If it lacks Nacos's API, name it with --registry.
+--target points the clients at a running cluster. The clients change only what the run has created, and remove it at
+the end. Without --allow-faults, scenarios with faults are named as not run; if no other is left, calm runs instead.
+If the cluster lacks Nacos's API, name it with --registry, or describe it with --system.
 It is judged by its server's defaults, unless --settings or cluster.settings describe it.
 Linearizable reads are judged if the nodes offer them, as those of a plain muster up do.
 If muster is killed, --undo run removes the rest. For TLS and logins, set the variables of the registry's own client,
@@ -50,6 +51,7 @@ the run with the outages that it saw. --commands injects a scenario's faults thr
   muster live leader-killed --registry etcd --vary election-timeout=1000,5000
   muster live calm --registry etcd --target 127.0.0.1:2379
   muster live calm --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
+  muster live calm --system system.yaml --target 10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000
   muster live --watch --registry etcd --target 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379
   muster live leader-killed --target 10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848 --commands staging.yaml --dry-run
   muster live --undo run                                        # after muster was killed

@@ -22,6 +22,7 @@ import (
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/variation"
+	"muster/reports"
 	"muster/scenarios"
 )
 
@@ -43,8 +44,9 @@ type Session struct {
 	// Out is the folder in which the run folders are created.
 	Out string
 
-	// Commands, if not nil, injects the faults into a running cluster.
-	Commands *runbook.File
+	// Commands, if not nil, injects the faults into a running cluster. AllowsFaults is the consent to that.
+	Commands     *runbook.File
+	AllowsFaults bool
 	// Watches is set for a watch, which is a single run. For is how long its load lasts unless it is interrupted; 0
 	// means MaxWatch.
 	Watches bool
@@ -62,7 +64,7 @@ type Session struct {
 func (s Session) isOperated() bool { return s.Watches || s.Commands != nil }
 
 func (s Session) cluster() operated.Cluster {
-	return operated.Cluster{Spec: s.Spec, Commands: s.Commands}
+	return operated.Cluster{Spec: s.Spec, Commands: s.Commands, AllowsFaults: s.AllowsFaults, Watches: s.Watches}
 }
 
 func (s Session) seeds() (seeds []uint64) {
@@ -87,11 +89,20 @@ func (s Session) check() error {
 }
 
 // Run makes the runs, judges them and prints the verdicts. Its error carries the exit code. It contacts a running
-// cluster only if all scenarios may run there.
+// cluster only if all scenarios may run there, apart from those that lack consent; see operated.Cluster.Select.
 //
 // When ctx ends, a watch stops its load, waits for the cluster to settle, and is judged. Any other run is abandoned.
 // Whichever way it ends, its faults are undone.
 func (s Session) Run(ctx context.Context) (err error) {
+	var selected operated.Selection
+	needsConsent := s.Addresses != "" || s.Commands != nil
+	if needsConsent && !s.AllowsFaults && !s.Watches {
+		if selected, err = s.cluster().Select(s.Scenarios, s.seeds(), "--"); err != nil {
+			return err
+		}
+		s.Scenarios = selected.Scenarios
+		s.Commands = nil
+	}
 	var journal *runbook.Journal
 	if s.isOperated() {
 		s.Spec = s.cluster().Operated()
@@ -126,6 +137,11 @@ func (s Session) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
+	on.NotRun = append(on.NotRun, selected.NotRun...)
+	for _, line := range reports.OmissionLines(selected.NotRun) {
+		fmt.Fprintln(s.Stderr, line)
+	}
+	defer fmt.Fprint(s.Stdout, selected.Notice) // last, so that nobody takes the verdicts for those of the faults
 	b := s.batch(on)
 	b.Resume = s.Axes.Combinations() > 1 && !s.Again // any other live run is always made again
 	return b.Report(ctx, s.Out, s.jobs(on, chosen))

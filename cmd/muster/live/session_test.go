@@ -98,6 +98,7 @@ func (r *rig) Run(ctx context.Context) error {
 	s := r.Session
 	s.Scenarios = append([]scenarios.Scenario{r.Scenario}, s.Scenarios...)
 	s.Watches = s.Commands == nil
+	s.AllowsFaults = !s.Watches
 	return s.Run(ctx)
 }
 

@@ -35,8 +35,11 @@ func HasFaults(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != 
 type Cluster struct {
 	// Spec has the cluster in its Target.
 	Spec source.Spec
-	// Commands injects the faults. If it is nil, the operator causes them by hand, and muster watches.
-	Commands *runbook.File
+	// Commands injects the faults, and may be nil. AllowsFaults is the user's consent to run them.
+	Commands     *runbook.File
+	AllowsFaults bool
+	// Watches is set if the operator causes the faults by hand.
+	Watches bool
 }
 
 // Operated returns the cluster's spec, which allows faults.
@@ -46,7 +49,7 @@ func (c Cluster) Operated() source.Spec {
 }
 
 // Fit returns a scenario as it will run, or why it cannot run with one of some seeds. It contacts nothing, so it
-// assumes that the cluster offers linearizable reads.
+// assumes that the cluster offers linearizable reads. Without Commands, it assumes that there will be some.
 func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Scenario, error) {
 	c.Spec = c.Operated()
 	c.Spec.LinearizableReads = true
@@ -57,16 +60,21 @@ func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Sc
 	if why := c.misfit(scenario); why != "" {
 		return scenario, fmt.Errorf("%s %s", scenario.Name, why)
 	}
-	if scenario, _, err = fit.Adapt(spec.Description, c.Expecting(scenario)); err != nil || c.Commands == nil {
-		scenario.Plan = nil
+	fitted, err := fit.All(spec.Description, []scenarios.Scenario{c.Expecting(scenario)})
+	if err != nil {
 		return scenario, err
+	}
+	scenario = fitted.Scenarios[0]
+	if c.Watches {
+		scenario.Plan = nil
+		return scenario, nil
 	}
 	if err := scenario.Validate(); err != nil {
 		return scenario, err
 	}
 	for _, seed := range seeds {
 		resolved, err := scenarios.Resolve(scenario, seed)
-		if err == nil {
+		if err == nil && c.Commands != nil {
 			err = c.Commands.Covers(resolved.Scenario().Plan)
 		}
 		if err != nil {
@@ -80,7 +88,7 @@ func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Sc
 // expects faults. Package fit recognizes them only by the plan, so a watch gets a placeholder plan, which the caller
 // must remove again.
 func (c Cluster) Expecting(scenario scenarios.Scenario) scenarios.Scenario {
-	if c.Commands == nil {
+	if c.Watches {
 		scenario = scenario.WithoutRollCalls() // it has no bounds to wait for
 		scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
 	}
@@ -90,7 +98,7 @@ func (c Cluster) Expecting(scenario scenarios.Scenario) scenarios.Scenario {
 // misfit says why a scenario does not suit the cluster whatever the registry, or returns "".
 func (c Cluster) misfit(s scenarios.Scenario) string {
 	switch cluster, load := s.Cluster, s.Load; {
-	case c.Commands == nil && (len(s.Plan) > 0 || s.Draw != nil):
+	case c.Watches && HasFaults(s):
 		return "injects faults, but --watch injects none; leave out the scenario, or use --commands instead"
 	case len(cluster.Arguments) > 0 && s.IsBuiltIn() || len(cluster.Failpoints) > 0:
 		return "starts its nodes with flags or defects of its own, so it cannot run on a cluster that already runs"

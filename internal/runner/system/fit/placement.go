@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"muster/checker/history"
@@ -69,17 +68,6 @@ func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Sc
 // hasSteps reports whether a scenario has planned or randomly drawn steps.
 func hasSteps(s scenarios.Scenario) bool { return len(s.Plan) > 0 || s.Draw != nil }
 
-// faultless returns the names of the scenarios that suit a target: they have no faults, and the run can own all
-// that they write.
-func faultless() (names []string) {
-	for _, s := range scenarios.Catalog() {
-		if !hasSteps(s) && target.CheckOwnership(OnRunningNodes(s, s.Cluster.Nodes).Load) == nil {
-			names = append(names, s.Name)
-		}
-	}
-	return names
-}
-
 // refusesSteps returns an error if a scenario has steps that cannot be performed where the nodes run.
 func refusesSteps(d system.Description, scenario scenarios.Scenario) error {
 	usesStore := scenario.Load.Store != ""
@@ -94,9 +82,8 @@ func refusesSteps(d system.Description, scenario scenarios.Scenario) error {
 		return fmt.Errorf("%s has routine operations, which muster does not perform on a --target; "+
 			"use --registry, or perform them yourself during muster live --watch", scenario.Name)
 	case !d.Can.InjectFaults && hasSteps(scenario):
-		return fmt.Errorf("%s injects faults, which --target does not allow; choose one of %s, "+
-			"or give your own commands for the faults with --commands (see docs/your-cluster.md)",
-			scenario.Name, strings.Join(faultless(), ", "))
+		return fmt.Errorf("%s injects faults, which a --target gets only with --commands and --allow-faults",
+			scenario.Name)
 	case !d.Can.StartNodes && scenario.Plan.NamesZone():
 		return fmt.Errorf("%s aims a fault at a zone, but --target has no cluster.zones; name its nodes", scenario.Name)
 	}

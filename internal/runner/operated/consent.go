@@ -1,0 +1,90 @@
+package operated
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"muster/model/run"
+	"muster/model/words"
+	"muster/scenarios"
+)
+
+// standIn is the scenario that runs if all the chosen ones lack consent.
+const standIn = "calm"
+
+// Selection is what runs on a cluster, and what is withheld because its user has not consented to faults.
+type Selection struct {
+	// Scenarios are those to run, not yet fitted. NotRun names the others, each with its reason.
+	Scenarios []scenarios.Scenario
+	NotRun    []run.Omission
+	// Notice says that no fault was tested, and what consent would add. It is empty if nothing is withheld.
+	Notice string
+}
+
+// Select applies the rule of consent. Without AllowsFaults, no scenario with faults runs, not even in part, because its
+// name would stand for faults that nobody has injected. If no other scenario is left, calm runs instead. flagPrefix
+// begins the caller's flags, such as "--". Select contacts nothing.
+func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix string) (Selection, error) {
+	consent, variables := flagPrefix+"allow-faults", "ALLOW_FAULTS=1"
+	if c.Commands == nil {
+		consent = flagPrefix + "commands FILE " + consent
+		variables = "COMMANDS=FILE " + variables
+	}
+	var selected Selection
+	var withheld, possible, kinds []string
+	for _, s := range chosen {
+		harms := s.Plan.HasFaults() || s.Draw != nil
+		if c.AllowsFaults || !harms {
+			selected.Scenarios = append(selected.Scenarios, s)
+			continue
+		}
+		withheld = append(withheld, s.Name)
+		why := "faults need your consent: " + consent
+		if fitted, err := c.Fit(s, seeds...); err != nil {
+			why = "even with consent to faults, " + err.Error()
+		} else {
+			possible = append(possible, s.Name)
+			kinds = append(kinds, harmfulKinds(fitted)...)
+		}
+		selected.NotRun = append(selected.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: why})
+	}
+	if len(withheld) == 0 {
+		return selected, nil
+	}
+	notice := "NO FAULT WAS TESTED. Not run: " + strings.Join(withheld, ", ") + "."
+	if len(selected.Scenarios) == 0 {
+		calm, err := scenarios.Find(standIn)
+		if err != nil {
+			return selected, err
+		}
+		selected.Scenarios = append(selected.Scenarios, calm)
+		notice += " Only " + standIn + " was tried, which has no faults."
+	}
+	selected.Notice = words.Paragraph(notice)
+	if len(possible) == 0 {
+		return selected, nil
+	}
+	offer := fmt.Sprintf("%s (for make: %s) would add %s.", consent, variables, words.ListOf(possible))
+	if c.Commands == nil {
+		slices.Sort(kinds)
+		offer += fmt.Sprintf(" FILE must have your commands for %s; see docs/your-cluster.md.",
+			words.ListOf(slices.Compact(kinds)))
+	}
+	selected.Notice += words.Paragraph(offer)
+	return selected, nil
+}
+
+// harmfulKinds returns the kinds of fault that a scenario plans or may draw.
+func harmfulKinds(s scenarios.Scenario) (names []string) {
+	kinds := s.Plan.Kinds()
+	if s.Draw != nil {
+		kinds = append(kinds, s.Draw.Kinds...)
+	}
+	for _, kind := range kinds {
+		if !kind.Ends() || kind.Has(run.ChangesBuild) {
+			names = append(names, string(kind))
+		}
+	}
+	return names
+}
