@@ -39,18 +39,23 @@ go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
 simulate: build/muster ## simulate scenarios (SCENARIO=leader-isolated SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
-# go test runs in the package's folder, so OUT must be absolute. Some CI systems export a SYSTEM of their own.
+# SYSTEM is a system file, a node's package or a registry's name. Some CI systems export a SYSTEM of their own.
+system      = $(if $(filter command,$(origin SYSTEM)),$(SYSTEM))
+system_flag = $(if $(filter %.yaml %.yml %.json %.jsonc,$(system)),system,$(if $(filter .% /%,$(system)),node,registry))
+
+# go test runs in the package's folder, so OUT must be absolute.
 suite_flags  = -muster.seed $(SEED) -muster.seeds $(SEEDS) $(if $(JOBS),-parallel $(JOBS))
 suite_flags += -muster.out '$(if $(filter /%,$(firstword $(OUT))),,$(CURDIR)/)$(OUT)'
-suite_flags += $(if $(filter command,$(origin SYSTEM)),-system '$(SYSTEM)')
+suite_flags += $(if $(system),-system '$(system)')
 suite_flags += $(if $(TARGET),-muster.target '$(TARGET)') $(if $(COMMANDS),-muster.commands '$(COMMANDS)')
 suite_flags += $(if $(ALLOW_FAULTS),-muster.allow-faults=$(ALLOW_FAULTS))
 test-conformance: $(fast) ## run the conformance suite in go test (SCENARIO='split my.yaml' SEEDS=4 TARGET=ip:port,…)
 	$(go_test) -timeout 0 -v ./conformance -run TestGuarantees $(suite_flags) \
 	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)'
 
-live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,…)
-	build/muster live $(or $(SCENARIO),calm) $(SIMULATE_FLAGS) $(if $(TARGET),--target '$(TARGET)') \
+live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,… SYSTEM=FILE)
+	build/muster live $(or $(SCENARIO),calm) $(SIMULATE_FLAGS) \
+	  $(if $(system),--$(system_flag) '$(system)') $(if $(TARGET),--target '$(TARGET)') \
 	  $(if $(COMMANDS),--commands '$(COMMANDS)') $(if $(ALLOW_FAULTS),--allow-faults=$(ALLOW_FAULTS))
 
 regress: build/muster ## report regressions since the last release (AGAINST=main FOR=3m SEED=1 CASES=40)

@@ -66,6 +66,14 @@ type Client interface {
 	Close()
 }
 
+// RoleReporter is an Adapter that can ask a node whether it leads. On a running cluster, muster cannot read the nodes'
+// logs, so only this lets it aim a fault at the leader or a follower. It asks each node four times a second.
+type RoleReporter interface {
+	// Leads reports whether a node believes that it leads, and in which term. term is 0 if that is unknown. An error
+	// means that the node does not answer.
+	Leads(ctx context.Context, node int) (leads bool, term uint64, err error)
+}
+
 // Listing is all that a node answered about a service.
 type Listing struct {
 	// Instances is the result of List. Skipped are the entries that it leaves out, as in model.Record.

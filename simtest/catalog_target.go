@@ -61,11 +61,7 @@ func targetOf(program string) (_ *target, err error) {
 		return nil, errors.New("-muster.allow-faults needs -muster.commands, a file with your commands for the faults")
 	}
 	named := specOf(program)
-	if named.System != "" {
-		return nil, fmt.Errorf("-muster.target cannot test the system file %s, because muster cannot confine an "+
-			"adapter to a namespace of its own; use muster live --system, which starts the nodes", program)
-	}
-	on.Spec = source.Spec{Live: true, Registry: named.Registry}
+	on.Spec = source.Spec{Live: true, Registry: named.Registry, System: named.System}
 	on.Spec.Known.File = knownPath()
 	if on.Spec.Target, err = live.ParseTargets(on.addresses); err != nil {
 		return nil, fmt.Errorf("-muster.target: %w", err)

@@ -26,7 +26,7 @@
 // that have not started.
 //
 // With --clean NAMESPACE it only removes what runs have left in that namespace; a driver also needs --load, which
-// names the services. With --check PROTOCOL it only tries each node.
+// names the services. With --check PROTOCOL it only tries each node, and with --roles it asks who leads.
 //
 // The same program runs natively and on a simulated machine. On SIGINT, on SIGTERM and after --for, it records pending
 // operations as unknown or failed and exits. SIGUSR1 makes the clients stop as they do at Load.Stop.
@@ -39,7 +39,7 @@
 //
 //	clients   the kinds of client, and how to add one
 //	stores    the clients of a load that uses the server as a store
-//	trial     --trial and --check
+//	trial     --trial, --check and --roles
 //	cleanup   --clean
 //	worker    what all kinds share: the clock, the choice of a node, retries, and recorded calls
 //	protocol  calls over HTTP, over gRPC or through a driver

@@ -14,6 +14,7 @@ import (
 	"muster/cmd/workload/internal/cleanup"
 	"muster/cmd/workload/internal/clients"
 	"muster/cmd/workload/internal/protocol"
+	"muster/cmd/workload/internal/trial"
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/model/run"
@@ -35,8 +36,10 @@ type options struct {
 	patience time.Duration
 	// check is a protocol with which to try each node instead of running the load.
 	check model.Protocol
-	// persistent makes that check write a persistent instance.
-	persistent bool
+	// checking says what else that check tries.
+	checking trial.CheckOptions
+	// roles selects answering questions about the nodes' roles instead of running the load.
+	roles bool
 }
 
 // parse parses and validates the command line and the login variables.
@@ -61,7 +64,10 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	written := flags.Bool("written", false, "with --clean, also revert the invocations on standard input (JSON lines)")
 	alsoIn := flags.String("also-in", "", "with --written, also revert instances in this `NAMESPACE` (servers_also_in)")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
-	persistent := flags.Bool("persistent", false, "with --check and --registry, try a persistent instance")
+	var checking trial.CheckOptions
+	flags.BoolVar(&checking.Persistent, "persistent", false, "with --check and --registry, try a persistent instance")
+	flags.BoolVar(&checking.Confined, "confined", false, "with --check and --registry, first try two namespaces")
+	roles := flags.Bool("roles", false, "with --registry, ask each node that standard input names whether it leads")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
 	observed := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
@@ -87,7 +93,8 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 			*beside, cluster.Nodes[0].Name)
 	}
 	given := options{
-		length: *length, clean: *cleaned, patience: *patience, check: model.Protocol(*check), persistent: *persistent,
+		length: *length, clean: *cleaned, patience: *patience, check: model.Protocol(*check), checking: checking,
+		roles: *roles,
 		process: clients.Process{
 			Config: worker.Config{Cluster: cluster, Seed: *seed}, Beside: *beside, Part: share, Balanced: *balanced,
 			Operations: *operations, Withdraws: *withdraws, StandIn: *standIn,
@@ -99,7 +106,11 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	if given.process.Providers, err = parseProviders(*providers); err != nil {
 		return options{}, fmt.Errorf("--providers: %w", err)
 	}
-	if *check != "" {
+	needsDriver := *roles || checking.Confined
+	if needsDriver && cluster.Driver == nil {
+		return options{}, errors.New("--roles and --confined need --registry")
+	}
+	if *check != "" || *roles {
 		return given, nil
 	}
 	if *written {

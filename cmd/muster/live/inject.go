@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"muster/internal/runner/runbook"
+	"muster/internal/runner/target"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -70,7 +72,9 @@ func (s *targetStage) awaitServing(ctx context.Context, since time.Duration) err
 	within := s.session.Commands.ReadyWithin
 	for limit := s.Now() + within; ; {
 		missing, certain := s.tracker.notServing(since)
-		switch {
+		switch failure := s.pollFailure.Load(); {
+		case failure != nil:
+			return *failure
 		case len(missing) == 0:
 			return nil
 		case s.Now() >= limit && certain: // a poll that is still open may be the only evidence of the fault
@@ -130,10 +134,11 @@ func (s *targetStage) Evidence(number int) scenarios.Evidence {
 	return scenarios.Evidence{HadEffect: true, Text: "the commands succeeded; " + strings.Join(seen, "; ")}
 }
 
-// showsIsolation reports whether the status of a node changes when it is isolated. Nacos keeps naming its last leader.
+// showsIsolation reports whether the status of a node changes when it is isolated. Nacos keeps naming its last leader,
+// and an adapter reports an isolated follower like any other.
 func (s *targetStage) showsIsolation() bool {
 	return !slices.ContainsFunc(s.probes, func(p probe) bool {
-		return p.noStatus != nil || !p.registry.Facts().Own || !p.registry.Facts().Promises.Leads
+		return p.noStatus != nil || p.roles != nil || !p.registry.Facts().Own || !p.registry.Facts().Promises.Leads
 	})
 }
 
@@ -151,7 +156,9 @@ func (s *targetStage) undoAll(ctx context.Context) error {
 	for _, p := range s.probes {
 		waiting.Go(func() {
 			for !closed(s.session.Hurry) {
-				if state, err := p.poll(ctx); err == nil && state.Serves {
+				state, err := p.poll(ctx)
+				serves := err == nil && state.Serves
+				if serves || errors.Is(err, target.ErrAdapterFailed) {
 					return
 				}
 				time.Sleep(pollEvery)

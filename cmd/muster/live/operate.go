@@ -18,6 +18,7 @@ import (
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
+	"muster/internal/runner/target"
 	"muster/model/run"
 	"muster/model/secret"
 	"muster/model/words"
@@ -38,11 +39,6 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 			return err
 		}
 	}
-	probes := newProbes(ctx, spec, s.Commands)
-	noStatus, err := s.missingStatus(probes, plans)
-	if err != nil {
-		return err
-	}
 	var expecting []scenarios.Scenario
 	for _, scenario := range s.Scenarios {
 		expecting = append(expecting, s.cluster().Expecting(scenario))
@@ -51,6 +47,15 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	on, fitted, err := open.Prepare(ctx, spec.Spec, expecting, s.Stderr)
 	if err != nil {
 		return simulate.MarkInterrupted(ctx, s.Out, err)
+	}
+	probes, err := newProbes(ctx, on, s.Commands)
+	defer closeProbes(probes)
+	if err != nil {
+		return err
+	}
+	noStatus, err := s.missingStatus(probes, plans, on.Design.Leads)
+	if err != nil {
+		return err
 	}
 	jobs := s.jobs(on, fitted)
 	for i := range jobs {
@@ -144,11 +149,14 @@ func mayHaveLeftHarm(result runner.Result) error {
 }
 
 // missingStatus reports whether a node does not report its status. It returns an error if a plan then needs to know the
-// leader.
-func (s Session) missingStatus(probes []probe, plans []scenarios.Scenario) (bool, error) {
+// leader. hasLeader is set if the registry elects one.
+func (s Session) missingStatus(probes []probe, plans []scenarios.Scenario, hasLeader bool) (bool, error) {
 	at := slices.IndexFunc(probes, func(p probe) bool { return p.noStatus != nil })
 	if at < 0 {
 		return false, nil
+	}
+	if errors.Is(probes[at].noStatus, target.ErrAdapterFailed) {
+		return true, probes[at].noStatus
 	}
 	why := fmt.Errorf("%s does not report its status: %s", probes[at].address,
 		words.OneLine(probes[at].noStatus.Error()))
@@ -156,7 +164,9 @@ func (s Session) missingStatus(probes []probe, plans []scenarios.Scenario) (bool
 		return true, fmt.Errorf("%s needs to know the leader, but %w; "+
 			"choose a scenario with fixed nodes, such as rolling-restart", plans[needing].Name, why)
 	}
-	fmt.Fprintf(s.Stderr, "%v\nmuster cannot see who leads, and finds outages by connecting and listing\n", why)
+	if hasLeader {
+		fmt.Fprintf(s.Stderr, "%v\nmuster cannot see who leads, and finds outages by connecting and listing\n", why)
+	}
 	return true, nil
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
-	"muster/internal/runner/system/source"
+	"muster/internal/runner/system/open"
 	"muster/internal/runner/target"
 	"muster/registries"
 	"muster/registries/access"
@@ -34,16 +34,18 @@ type probe struct {
 	name, address, monitor string
 	// ownName is the node's name in the commands file, or "".
 	ownName string
-	// registry can ask the node for its status, unless noStatus says why not.
+	// registry can ask the node for its status, unless noStatus says why not. roles, if not nil, asks in its place.
 	registry registries.Registry
+	roles    *target.RoleReader
 	noStatus error
 	access   access.Access
 	// timeout limits a poll.
 	timeout time.Duration
 }
 
-// newProbes returns a probe for each node of a target. file may be nil.
-func newProbes(ctx context.Context, spec source.Resolved, file *runbook.File) []probe {
+// newProbes returns a probe for each node of a target. file may be nil. The caller must close the probes.
+func newProbes(ctx context.Context, on *open.System, file *runbook.File) (_ []probe, err error) {
+	spec := on.Resolved
 	var candidates []registries.Registry
 	if !spec.Can.SpeakNacos {
 		candidates = append(candidates, spec.Server.Driver)
@@ -61,10 +63,23 @@ func newProbes(ctx context.Context, spec source.Resolved, file *runbook.File) []
 		if file != nil {
 			probes[i].monitor, probes[i].ownName = file.Nodes[i].Monitor, file.Nodes[i].Name
 		}
+		if spec.Clients.Adapter != "" {
+			if probes[i].roles, err = on.Cluster().NewRoleReader(on.Workload, i); err != nil {
+				break
+			}
+		}
 		asking.Go(func() { probes[i].choose(ctx, candidates) })
 	}
 	asking.Wait()
-	return probes
+	return probes, err
+}
+
+func closeProbes(probes []probe) {
+	for _, p := range probes {
+		if p.roles != nil {
+			p.roles.Close()
+		}
+	}
 }
 
 // choose selects the first candidate that can read the node's status. A distant node gets a longer timeout, so that its
@@ -88,9 +103,17 @@ func (p *probe) choose(ctx context.Context, candidates []registries.Registry) {
 func (p probe) poll(ctx context.Context) (state registries.State, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
-	if p.noStatus == nil {
+	switch {
+	case p.noStatus == nil && p.roles != nil:
+		if state, err = p.roles.Read(p.timeout); errors.Is(err, target.ErrAdapterFailed) {
+			return state, err
+		}
+		if err != nil && ctx.Err() != nil {
+			err = ctx.Err()
+		}
+	case p.noStatus == nil:
 		state, err = p.registry.Ask(ctx, p.dial, p.member())
-	} else {
+	default:
 		var conn net.Conn
 		address := p.address
 		if p.access.API == access.GRPCOnly {

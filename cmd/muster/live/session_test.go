@@ -22,6 +22,7 @@ import (
 	"muster/internal/runner/operated"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runbook"
+	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/model"
 	"muster/model/run"
@@ -113,7 +114,9 @@ func (r *rig) output() string { return fmt.Sprint(r.printed.to) }
 func (r *rig) serves() bool {
 	resolved, err := r.Spec.Resolve()
 	require.NoError(r.t, err)
-	for _, p := range newProbes(r.t.Context(), resolved, nil) {
+	probes, err := newProbes(r.t.Context(), &open.System{Resolved: resolved}, nil)
+	require.NoError(r.t, err)
+	for _, p := range probes {
 		if state, err := p.poll(r.t.Context()); p.noStatus != nil || err != nil || !state.Serves {
 			return false
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"muster/internal/runner/live"
@@ -17,6 +18,7 @@ import (
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system/fit"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
@@ -42,6 +44,8 @@ type targetStage struct {
 	tracker   *tracker
 	stopPolls context.CancelFunc
 	polling   sync.WaitGroup
+	// pollFailure is set if a poll has failed through no fault of its node, which must not pass for an outage.
+	pollFailure atomic.Pointer[error]
 	// stopped is when the load was stopped, or 0. reported is when a watch last showed that it is alive.
 	stopped, reported time.Duration
 
@@ -119,6 +123,10 @@ func (s *targetStage) poll(ctx context.Context, p probe) {
 		if ctx.Err() != nil {
 			return
 		}
+		if errors.Is(err, target.ErrAdapterFailed) {
+			s.pollFailure.Store(&err)
+			return
+		}
 		if err != nil {
 			last = nil
 		}
@@ -181,6 +189,9 @@ func (s *targetStage) stopAt() time.Duration {
 func (s *targetStage) Advance(ctx context.Context, until time.Duration) error {
 	if err := s.Target.Advance(ctx, until); err != nil {
 		return err
+	}
+	if failure := s.pollFailure.Load(); failure != nil {
+		return *failure
 	}
 	now, watches := s.Now(), s.watches()
 	if calls := s.scenario.Load.RollCalls[s.rollCalls:]; len(calls) > 0 && now >= calls[0].From+s.postponed {

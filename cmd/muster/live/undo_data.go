@@ -10,9 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/internal/runner/live"
 	"muster/internal/runner/operated"
-	"muster/internal/runner/programs"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/target"
@@ -52,7 +50,7 @@ func (o UndoOffer) offerData(ctx context.Context, answers *bufio.Scanner) (found
 
 // remove removes a run's data from its cluster.
 func (o UndoOffer) remove(ctx context.Context, d target.Data) error {
-	open.RemoveLeftovers(o.Output) // the run's clients must write no more
+	open.RemoveLeftovers(o.Output) // the run's clients must write no more, even if the cluster does not answer
 	addresses := strings.Join(d.URLs, ",")
 	cluster, err := target.Parse(d.Registry, addresses, o.Login)
 	if err != nil {
@@ -63,15 +61,15 @@ func (o UndoOffer) remove(ctx context.Context, d target.Data) error {
 			addresses)
 	}
 	spec := source.Spec{Live: true, Registry: d.Registry, Login: o.Login}
+	if d.System != "" {
+		spec.System = d.System
+		spec.Registry = ""
+	}
 	spec, err = operated.WithTarget(ctx, spec, addresses)
 	if err != nil {
 		return err
 	}
-	root, into, err := programs.SourceTree()
-	if err != nil {
-		return err
-	}
-	built, err := live.BuildWorkload(ctx, root, into)
+	built, err := open.New(ctx, spec, o.Output)
 	if err != nil {
 		return err
 	}

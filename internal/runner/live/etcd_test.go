@@ -84,6 +84,7 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	require.NoError(t, err)
 	stage := NewTarget(TargetOptions{
 		Workload: programs.Workload, URLs: addresses, Token: "test", Registry: etcd.Registry{}, Log: io.Discard,
+		Flags: []string{"--registry", "etcd"},
 	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())

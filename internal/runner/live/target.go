@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -36,12 +37,12 @@ type TargetOptions struct {
 	URLs []string
 	// Token names the run's namespace. It must be new to the cluster, and consist of lowercase letters and digits.
 	Token string
-	// Registry is the cluster's driver. It is nil if the cluster speaks Nacos's protocols.
+	// Registry is the cluster's driver. It is nil for a cluster that is judged as Nacos.
 	Registry registries.Registry
 	// Login and Access let the clients in. Both may be zero.
 	Login  scenarios.Login
 	Access access.Access
-	// Flags are added to the command that repeats a run.
+	// Flags select the registry in the command that repeats a run.
 	Flags []string
 	// Log is told where the clients write, and what the clean-up could not remove. An error would not do, because a
 	// run that ends early reports only the first cause.
@@ -82,8 +83,9 @@ func NewTarget(options TargetOptions) *Target {
 		options: options, data: target.Data{URLs: options.URLs, Token: options.Token},
 		system: system.Registry(cmp.Or[registries.Registry](options.Registry, nacos.Registry{}), ""),
 	}
-	if options.Registry != nil {
-		t.data.Registry = t.system.Server.Name
+	t.system.Traits.LogsTerms = false // roles come from polls
+	if t.data.Registry = t.system.DriverName(); t.data.Registry != "" {
+		t.data.System = options.Registry.Facts().Options[run.OptionSystem]
 	}
 	return t
 }
@@ -221,6 +223,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	options := map[string]string{
 		"target": strings.Join(t.data.URLs, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
 	}
+	maps.Copy(options, t.system.Server.Driver.Facts().Options)
 	if t.options.Access.API != "" {
 		options[optionAPI] = string(t.options.Access.API)
 	}
@@ -246,9 +249,6 @@ func (t *Target) flags() []string {
 	flags := []string{"--target", strings.Join(t.data.URLs, ",")}
 	if t.options.Login.Name != "" {
 		flags = append(flags, "--username", t.options.Login.Name)
-	}
-	if t.data.Registry != "" {
-		flags = append(flags, "--registry", t.data.Registry)
 	}
 	return append(flags, t.options.Flags...)
 }

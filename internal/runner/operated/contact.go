@@ -30,7 +30,7 @@ func WithTarget(
 		return spec, err
 	}
 	spec = resolved.Spec
-	cluster, err := target.Parse(spec.Registry, addresses, spec.Login)
+	cluster, err := target.Parse(resolved.DriverName(), addresses, spec.Login)
 	if err == nil {
 		cluster, err = cluster.Contact(ctx)
 	}

@@ -141,6 +141,14 @@ type Placement struct {
 // IsSimulated reports whether runs are simulated: they can be forked and measured, and their machines can lose power.
 func (p Placement) IsSimulated() bool { return p.Stage == scenarios.StageSimulated }
 
+// DriverName returns the name of the driver or the adapter that the clients use. It is empty for Nacos's protocols.
+func (d Description) DriverName() string {
+	if d.Can.SpeakNacos {
+		return ""
+	}
+	return d.Server.Name
+}
+
 // OnProcesses returns the system with its nodes as real processes on this host.
 func (d Description) OnProcesses() Description {
 	d.Placement.Stage = scenarios.StageLive

@@ -31,6 +31,8 @@ import (
 type Cluster struct {
 	// Registry is the name of its driver. It is empty for the Nacos protocols.
 	Registry string
+	// HasAdapter is set if that driver is a user's adapter, which is not yet known to stay within a namespace.
+	HasAdapter bool
 	// URLs are the nodes' base URLs. They contain no login.
 	URLs   []string
 	Access access.Access
@@ -96,8 +98,9 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 }
 
 // TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
-// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that. It only writes
-// other failures to log, because the run judges them. It also writes there which of Nacos's APIs the clients use.
+// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that, and unless an
+// adapter keeps namespaces apart. It only writes other failures to log, because the run judges them. It also writes
+// there which of Nacos's APIs the clients use.
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
 	grpc := c.speaksNacos() && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {
@@ -108,7 +111,11 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	if c.speaksNacos() {
 		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
-	failures, err := c.runCheck(ctx, workload, protocol, log)
+	var flags []string
+	if c.HasAdapter {
+		flags = append(flags, "--confined")
+	}
+	failures, err := c.runCheck(ctx, workload, protocol, log, flags...)
 	if err != nil || len(failures) == 0 {
 		return err
 	}
@@ -125,6 +132,9 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	}
 	if err != nil {
 		return err
+	}
+	if first := failures[0]; first.Fatal {
+		return fmt.Errorf("trying the adapter at %s: %s", hostOf(c.URLs[first.Node]), first.Error)
 	}
 	// A server's error may pass, unlike a refusal, a malformed answer or a closed port.
 	mayPass := func(f failure) bool { return f.Status >= http.StatusInternalServerError || f.Status == 0 && !grpc }
@@ -160,29 +170,31 @@ type failure struct {
 	Node   int
 	Error  string
 	Denied bool
+	// Fatal is set if no run may follow.
+	Fatal bool
 	// Status is as in client.Answer.
 	Status int
+}
+
+// command returns the command that runs the program workload on the cluster, with the cluster's login.
+func (c Cluster) command(ctx context.Context, workload string, flags ...string) *exec.Cmd {
+	data := Data{URLs: c.URLs, Registry: c.Registry, API: c.Access.API}
+	nodes := []string{"--nodes", strings.Join(data.Nodes(), ",")}
+	command := exec.CommandContext(ctx, workload, slices.Concat(nodes, data.WorkloadFlags(), flags)...)
+	command.Env = append(access.Without(os.Environ()), c.Access.Environment()...)
+	// Neither the terminal nor ctx may kill it before it has cleaned up.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
+	return command
 }
 
 // runCheck runs workload --check, and writes to log what that could not remove.
 func (c Cluster) runCheck(
 	ctx context.Context, workload string, protocol model.Protocol, log io.Writer, flags ...string,
 ) ([]failure, error) {
-	var nodes []string
-	for i, url := range c.URLs {
-		nodes = append(nodes, scenarios.NodeName(i+1)+"="+url)
-	}
-	command := exec.CommandContext(ctx, workload, "--nodes", strings.Join(nodes, ","), "--registry", c.Registry,
-		"--check", string(cmp.Or(protocol, model.HTTP)))
-	// Neither the terminal nor ctx may kill it before it has cleaned up.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
-	if c.Access.API != "" {
-		flags = append(flags, "--api", string(c.Access.API))
-	}
-	command.Args = append(command.Args, flags...)
+	command := c.command(ctx, workload, append(flags, "--check", string(cmp.Or(protocol, model.HTTP)))...)
 	var stderr bytes.Buffer
-	command.Env, command.Stderr = append(access.Without(os.Environ()), c.Access.Environment()...), &stderr
+	command.Stderr = &stderr
 	output, err := command.Output()
 	for line := range strings.Lines(stderr.String()) {
 		if event, _ := run.ParseNodeEvent("", run.LogLine{Text: line}); event.Text("level") == slog.LevelWarn.String() {

@@ -32,6 +32,8 @@ type Data struct {
 	// Registry is the name of the cluster's driver. It is empty if the cluster speaks Nacos's protocols, through API.
 	Registry string     `json:"registry,omitempty"`
 	API      access.API `json:"api,omitempty"`
+	// System is the absolute path of the system file whose adapter is that driver, if any.
+	System string `json:"system,omitempty"`
 	// Token is the run's random name; see NewToken.
 	Token string `json:"token"`
 	// LoginHash is the result of HashLogin for the run's login.

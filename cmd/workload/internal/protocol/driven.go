@@ -61,11 +61,7 @@ func (c *Client) StoreConnector() (store.Connect, error) {
 	if c.Driven == nil {
 		return nil, errors.New("load.store needs a registry with its own protocol")
 	}
-	var adapter registries.Adapter = c.Driven.Client
-	if partial, is := adapter.(completed); is {
-		adapter = partial.Adapter
-	}
-	opener, opens := adapter.(store.Opener)
+	opener, opens := adapterOf(c.Driven.Client).(store.Opener)
 	if !opens {
 		return nil, errors.New("the adapter has no method OpenStore(string, []string, model.Load) " +
 			"(store.Client, error); add it, or do not promise revisions")

@@ -52,11 +52,24 @@ func (c Cluster) ConnectDriver(load model.Load, timeout time.Duration) (registri
 // mayRenewItself reports whether a client may keep its instances alive without calls of Renew. An adapter shows that by
 // its method Suspend.
 func mayRenewItself(client registries.Client, promises registries.Promises) bool {
-	suspends := true
-	if partial, ok := client.(completed); ok {
-		_, suspends = partial.Adapter.(interface{ Suspend() })
-	}
+	_, suspends := adapterOf(client).(interface{ Suspend() })
 	return suspends && !promises.RenewsOnRequest
+}
+
+// adapterOf returns the value that Connect has returned, with its optional methods.
+func adapterOf(client registries.Client) registries.Adapter {
+	if partial, ok := client.(completed); ok {
+		return partial.Adapter
+	}
+	return client
+}
+
+// Leads calls the method of registries.RoleReporter, or returns an error if the client lacks it.
+func Leads(ctx context.Context, client registries.Client, node int) (leads bool, term uint64, _ error) {
+	if reporter, ok := adapterOf(client).(registries.RoleReporter); ok {
+		return reporter.Leads(ctx, node)
+	}
+	return false, 0, errors.New("the adapter has no method Leads(context.Context, int) (bool, uint64, error)")
 }
 
 // completed supplies the methods of registries.Client that an adapter lacks.

@@ -34,17 +34,22 @@ type check struct {
 }
 
 // Check makes a client's calls once at each node, and prints a line of JSON for each node at which one fails. It writes
-// to a new namespace, which it empties even if ctx ends. persistent makes a driver write a persistent instance.
+// to a new namespace, which it empties even if ctx ends.
 func Check(
-	ctx context.Context, cluster protocol.Cluster, over model.Protocol, persistent bool, output io.Writer,
+	ctx context.Context, cluster protocol.Cluster, over model.Protocol, options CheckOptions, output io.Writer,
 	log *slog.Logger,
 ) error {
 	namespace := fmt.Sprintf("muster-check-%016x", rand.Uint64())
 	load := model.Load{Protocol: over, Timeout: checkTimeout, Namespace: namespace}
-	c := check{worker.Config{Cluster: cluster, Load: load}, persistent}
+	c := check{worker.Config{Cluster: cluster, Load: load}, options.Persistent}
 	answers, wrote := make([]client.Answer, len(cluster.Nodes)), make([]bool, len(cluster.Nodes))
 	if cluster.Driver != nil {
 		ctx = context.WithoutCancel(ctx) // an abandoned write could arrive after the clean-up
+	}
+	if options.Confined {
+		if err := confined(ctx, c.Config, c.Services().Named("confined"), *c.operation(0).Instance); err != nil {
+			return c.report(output, 0, client.Answer{Err: err}, true)
+		}
 	}
 	var checking sync.WaitGroup
 	for i := range cluster.Nodes {
@@ -57,23 +62,27 @@ func Check(
 			job.Written = append(job.Written, c.operation(node))
 		}
 	}
-	if err := job.RemoveWritten(ctx, persistent); err != nil {
+	if err := job.RemoveWritten(ctx, options.Persistent); err != nil {
 		return fmt.Errorf("emptying the namespace %s: %w", namespace, err)
 	}
 	for i, answer := range answers {
 		if answer.Err == nil {
 			continue
 		}
-		err := json.NewEncoder(output).Encode(map[string]any{
-			"node": i, "status": answer.Status, "error": cluster.Redact(answer.Err.Error()),
-			"denied": errors.Is(answer.Err, access.ErrDenied) || errors.Is(answer.Err, login.ErrRefused) ||
-				answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden,
-		})
-		if err != nil {
+		if err := c.report(output, i, answer, false); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// report prints the failure of a call at a node. isFatal is set if no run may follow it.
+func (c check) report(output io.Writer, node int, answer client.Answer, isFatal bool) error {
+	return json.NewEncoder(output).Encode(map[string]any{
+		"node": node, "status": answer.Status, "error": c.Cluster.Redact(answer.Err.Error()), "fatal": isFatal,
+		"denied": errors.Is(answer.Err, access.ErrDenied) || errors.Is(answer.Err, login.ErrRefused) ||
+			answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden,
+	})
 }
 
 // operation returns the service and the instance of the check at a node. The address is reserved for

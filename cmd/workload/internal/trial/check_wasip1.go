@@ -11,6 +11,11 @@ import (
 )
 
 // Check always fails on a simulated machine.
-func Check(context.Context, protocol.Cluster, model.Protocol, bool, io.Writer, *slog.Logger) error {
+func Check(context.Context, protocol.Cluster, model.Protocol, CheckOptions, io.Writer, *slog.Logger) error {
 	return errors.New("--check is for running clusters, which simulated machines cannot reach")
+}
+
+// Roles always fails on a simulated machine.
+func Roles(protocol.Cluster, io.Reader, io.Writer) error {
+	return errors.New("--roles is for running clusters, which simulated machines cannot reach")
 }

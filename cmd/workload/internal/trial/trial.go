@@ -19,6 +19,14 @@ import (
 	"muster/nodes/client"
 )
 
+// CheckOptions say what Check tries through a driver.
+type CheckOptions struct {
+	// Persistent makes it write a persistent instance.
+	Persistent bool
+	// Confined makes it show first that the driver keeps namespaces apart. If it cannot, it tries nothing else.
+	Confined bool
+}
+
 // trial makes each call of a client once, to find mistakes in a system file or its adapter. It writes to and reads from
 // the first node only, so that a bug of the cluster does not keep the scenarios from showing that bug.
 type trial struct {
@@ -79,7 +87,8 @@ func (t *trial) run(ctx context.Context, named func(string) model.Service) error
 	if err != nil || t.Cluster.Driver == nil {
 		return err
 	}
-	if features := t.Cluster.Driver.Facts().Store; features != nil {
+	isConfined := t.load.Namespace != "" // a store's keys belong to no namespace
+	if features := t.Cluster.Driver.Facts().Store; features != nil && !isConfined {
 		return t.store(ctx, features.Watches)
 	}
 	return nil

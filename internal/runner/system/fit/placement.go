@@ -110,6 +110,9 @@ func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 	if !d.Can.ReadLinearizably {
 		scenario = WithLocalReads(scenario)
 	}
+	if d.Design.Terms && len(scenario.Expect) > 1 { // only the nodes' logs show each term's leader
+		scenario.Expect = scenario.Expect.Without(verdict.OneLeader)
+	}
 	described := scenario.Cluster
 	scenario = OnRunningNodes(scenario, len(d.Placement.URLs))
 	c := &scenario.Cluster // these fields tell the checkers how the nodes were started

@@ -16,6 +16,7 @@ import (
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/system/source/systemfile"
 	"muster/internal/runner/target"
 	"muster/model/progress"
 	"muster/model/run"
@@ -38,16 +39,16 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 	if options.Programs, err = buildLive(ctx, spec, planned, log); err != nil {
 		return nil, err
 	}
-	if spec.Server.Is(system.KindFile) {
-		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
-	}
 	if options.Applications, err = buildApplications(ctx, spec); err != nil {
 		return nil, err
 	}
-	s := &System{Resolved: spec, workload: options.Programs.Workload}
+	s := &System{Resolved: spec, Workload: options.Programs.Workload}
 	if !spec.Can.StartNodes {
 		s.NewStage = func(simulated.Options) scenarios.Stage { return s.newTarget(log) }
 		return s, nil
+	}
+	if spec.Server.Is(system.KindFile) {
+		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
 	}
 	s.NewStage = func(simulated.Options) scenarios.Stage { return live.New(spec.Description, options) }
 	s.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
@@ -62,29 +63,33 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 // newTarget returns the stage for one run on a running cluster.
 func (s *System) newTarget(log io.Writer) *live.Target {
 	options := live.TargetOptions{
-		Workload: s.workload, URLs: s.Placement.URLs, Token: target.NewToken(), Access: s.Spec.Access, Log: log,
-		Journaled: true,
+		Workload: s.Workload, URLs: s.Placement.URLs, Token: target.NewToken(), Access: s.Spec.Access, Log: log,
+		Registry: s.Server.Driver, Flags: s.Spec.Flags(), Journaled: true,
 	}
 	if s.Can.SpeakNacos {
 		options.Login = s.Spec.Login
-		options.Flags = s.Spec.Flags()
-	} else {
-		options.Registry = s.Server.Driver
 	}
 	return live.NewTarget(options)
+}
+
+// Cluster returns the running cluster of a system whose nodes muster does not start.
+func (s *System) Cluster() target.Cluster {
+	return target.Cluster{
+		Registry: s.DriverName(), HasAdapter: s.Clients.Adapter != "", URLs: s.Placement.URLs, Access: s.Spec.Access,
+	}
 }
 
 // tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
 // tryTarget returns the denial as a reason to run without persistent clients.
 func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
-	cluster := target.Cluster{Registry: s.Server.ID, URLs: s.Placement.URLs, Access: s.Spec.Access}
+	cluster := s.Cluster()
 	registry := cmp.Or[registries.Registry](s.Server.Driver, nacos.Registry{})
 	if remains := registry.Facts().Remains; remains != "" { // the trial writes too
 		fmt.Fprintln(log, "after the run, the cluster may keep", remains)
 	}
-	err = cluster.TryClients(ctx, s.workload, scenario.Load.Protocol, log)
+	err = cluster.TryClients(ctx, s.Workload, scenario.Load.Protocol, log)
 	if err == nil && !s.Can.SpeakNacos && scenario.Load.PersistentClients > 0 {
-		denied, err = cluster.DeniesPersistent(ctx, s.workload, log)
+		denied, err = cluster.DeniesPersistent(ctx, s.Workload, log)
 	}
 	if err != nil {
 		return "", fmt.Errorf("--target: %w", err)
@@ -181,19 +186,22 @@ func installServers(ctx context.Context, server system.Server, options *live.Opt
 	if err := live.Refuses(ctx, wanted, options.Loopback); err != nil { // before a fetch of minutes
 		return fmt.Errorf("%s: %w", wanted, err)
 	}
-	if options.Release, err = install(ctx, server, log); err != nil || server.Next == nil {
+	if options.Release, err = Install(ctx, server, log); err != nil || server.Next == nil {
 		return err
 	}
-	if options.NextRelease, err = install(ctx, *server.Next, log); err != nil {
+	if options.NextRelease, err = Install(ctx, *server.Next, log); err != nil {
 		return fmt.Errorf("--node-next: %w", err)
 	}
 	return nil
 }
 
-// install fetches or builds the server of a registry for this host.
-func install(ctx context.Context, server system.Server, log io.Writer) (_ *live.Release, err error) {
+// Install fetches or builds the server of a registry for this host.
+func Install(ctx context.Context, server system.Server, log io.Writer) (_ *live.Release, err error) {
 	if server.Is(system.KindBuiltIn) {
 		return Fetch(ctx, server.Driver, server.Version, log)
+	}
+	if file, ok := server.Driver.(*systemfile.File); ok && !file.StartsNodes() {
+		return nil, file.ErrNoServer()
 	}
 	defer progress.IfSlow(log, "building the server …")()
 	release := &live.Release{Registry: server.Driver, Version: server.Version}

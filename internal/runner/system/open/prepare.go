@@ -58,6 +58,11 @@ func Prepare(
 		if on.Clients.PersistentDenied, err = on.tryTarget(ctx, fitted.Scenarios[0], log); err != nil {
 			return nil, nil, err
 		}
+		if d.Clients.Adapter != "" {
+			if err := on.try(ctx, log); err != nil {
+				return nil, nil, err
+			}
+		}
 		if fitted, err = fit.All(on.Description, chosen); err != nil {
 			return nil, nil, err
 		}

@@ -25,6 +25,8 @@ type System struct {
 	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
 	// Programs are the guests of a simulated system, and nil for a live one.
 	Programs *simulated.Programs
+	// Workload is the path of the clients' program, for a live system.
+	Workload string
 	// NotRun names the scenarios that Prepare has skipped.
 	NotRun []run.Omission
 	// Refused holds the scenarios of NotRun that need a flag which the node refuses.
@@ -34,8 +36,6 @@ type System struct {
 	omitted map[string][]run.Omission
 	// modules are the guests that are not muster's own.
 	modules modules
-	// workload is the path of the clients' program, for a live system.
-	workload string
 	// edits caches the result of Edited. It is nil for a live system.
 	edits *edits
 }
@@ -78,7 +78,8 @@ func Build(
 	} else if s, err = openSimulated(ctx, spec, log); err == nil {
 		err = s.addApplications(ctx, log)
 	}
-	if err == nil && spec.Server.Is(system.KindFile) && !spec.Tried {
+	isUntried := spec.Server.Is(system.KindFile) && !spec.Tried
+	if err == nil && isUntried && spec.Can.StartNodes { // Prepare tries a running cluster, once that is safe
 		err = s.try(ctx, log)
 	}
 	return s, err

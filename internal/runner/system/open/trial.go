@@ -21,8 +21,8 @@ import (
 	"muster/scenarios"
 )
 
-// try starts a cluster of a system file, and has a client make each call once. Its error says what is wrong with the
-// file or the adapter.
+// try has a client make each call once, on a new cluster of a system file or on its running one. Its error says what
+// is wrong with the file or the adapter.
 func (s *System) try(ctx context.Context, log io.Writer) error {
 	defer progress.IfSlow(log, "checking the system file and its adapter …")()
 	calm, err := scenarios.Find("calm")
@@ -34,6 +34,9 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 	d.Server.Settings.Production = true // a failure must be one of the file or the adapter
 	if calm, _, err = fit.Adapt(d, calm); err != nil {
 		return err
+	}
+	if !d.Can.StartNodes {
+		calm.Load.WarmUp = time.Millisecond // the nodes have started long ago
 	}
 	bounds := calm.Bounds.OrDefaults()
 	patience := min(2*bounds.Sync, (bounds.Sync+bounds.UnhealthyAfter)/2) // an instance must not expire meanwhile
@@ -133,12 +136,12 @@ func excerpt(lines []run.LogLine) string {
 	return text.String()
 }
 
-// checkLeader returns an error if the system promises a leader, and none showed in a run.
+// checkLeader returns an error if the system promises a leader, and none showed in the logs of a run.
 func (s *System) checkLeader(folder run.Folder) error {
 	file := s.Spec.File()
 	events, err := folder.NodeEvents()
 	switch {
-	case err != nil || !s.Design.Leads:
+	case err != nil || !s.Design.Leads || !s.Can.StartNodes:
 		return err
 	case slices.ContainsFunc(events, func(e run.NodeEvent) bool {
 		return e.Name == run.EventRaftState && e.Text("state") == "leader"

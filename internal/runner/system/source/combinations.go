@@ -88,8 +88,6 @@ var refusals = []refusal{
 	{option: settingsFlag, with: options{systemFlag},
 		message: "--settings cannot read the files of a --system; write its settings in cluster.settings"},
 
-	{option: systemFlag, with: options{targetFlag},
-		message: "--system starts its own nodes, so it cannot be combined with --target"},
 	{option: systemFlag, with: options{tagsFlag},
 		message: "--tags cannot be combined with --system; list them under tags in the system file"},
 	{option: systemFlag, with: options{registryFlag, profileFlag, defectFlag},

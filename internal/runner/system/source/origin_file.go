@@ -29,6 +29,8 @@ func (s Spec) resolveFile() (Spec, error) {
 		s = s.withFile(file)
 	}
 	switch {
+	case !s.file.Live && !s.file.StartsNodes():
+		return s, s.file.ErrNoServer()
 	case !s.file.Live && s.file.Server == "":
 		return s, fmt.Errorf("%s has a command but no server, and simulated machines run only Go packages; "+
 			"use muster live", s.System)

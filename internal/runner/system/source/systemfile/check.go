@@ -60,10 +60,6 @@ func (f *File) check(d *document.Document) {
 }
 
 func (f *File) checkPrograms(d *document.Document) {
-	if f.Server == "" && len(f.Executable) == 0 {
-		d.Errorf("server", "is missing; give the folder of a main package or PACKAGE@VERSION, "+
-			"or for live runs a command")
-	}
 	if _, err := os.Stat(f.Server); err != nil && filepath.IsAbs(f.Server) && !f.Node {
 		d.Errorf("server", "%s does not exist; a folder is relative to the system file", f.Server)
 	}
@@ -81,8 +77,8 @@ func (f *File) checkLog(d *document.Document) {
 			d.Errorf(pattern[0], "must match only the lines that announce this role, but matches an empty line")
 		}
 	}
-	switch {
-	case f.Promises.Leader && f.Log.Leader == "" && f.Adapter != "":
+	switch needsPattern := f.Adapter != "" && f.StartsNodes(); {
+	case f.Promises.Leader && f.Log.Leader == "" && needsPattern:
 		d.Errorf("promises.leader", "needs log.leader: a regular expression for the line that a new leader logs")
 	case !f.Promises.Leader && f.Log != Log{}:
 		d.Errorf("log", "needs promises.leader: true")

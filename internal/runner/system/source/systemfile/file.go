@@ -148,6 +148,15 @@ func (f *File) Sources() []string {
 	return all
 }
 
+// StartsNodes reports whether the file says how to start a node. Otherwise it describes only a running cluster.
+func (f *File) StartsNodes() bool { return f.Server != "" || len(f.Executable) > 0 }
+
+// ErrNoServer returns the error for starting the nodes of a file that does not say how.
+func (f *File) ErrNoServer() error {
+	return fmt.Errorf("%s: server: is missing; give the folder of a main package or PACKAGE@VERSION, or for live "+
+		"runs a command, or name a running cluster with muster live --target", f.Path)
+}
+
 // Builds reports whether the nodes run Server, which muster builds, instead of a command.
 func (f *File) Builds() bool { return !f.Live || len(f.Executable) == 0 }
 

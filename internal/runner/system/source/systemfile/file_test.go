@@ -36,7 +36,6 @@ func read(t *testing.T, text string, live bool) (*File, error) {
 var mistakes = []struct{ text, says string }{
 	{"", "the file is empty"},
 	{"name: ../up\nserver: a.b/c@v1.0.0", "name: must be a letter"},
-	{"name: book", "server: is missing"},
 	{"name: book\nserver: ./none", "does not exist"},
 	{"name: book\nserver: .\nadapter: a.tmpl", "is not a folder"},
 	{named, "promises.lease: is missing"},
