@@ -201,6 +201,8 @@ type Member struct {
 	Ports []int
 	// Access is the TLS and the login for Ask. It is zero for the clusters that muster starts.
 	Access access.Access
+	// Group, if not 0, is the group ID with which package cluster starts the node.
+	Group int
 }
 
 // Address returns "host:port" for an index into Facts.Ports.

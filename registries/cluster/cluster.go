@@ -61,6 +61,12 @@ func Start(ctx context.Context, registry registries.Registry, fetched string,
 	}
 	c := &Cluster{Members: members, mark: mark, Ended: make(chan error, len(members))}
 	for self := range members {
+		if self > 0 {
+			select {
+			case <-time.After(registry.Facts().StartInterval):
+			case <-ctx.Done():
+			}
+		}
 		if err := c.start(registry, fetched, self); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -92,9 +98,10 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 	defer printed.Close()
 	command := exec.Command(started.Arguments[0], started.Arguments[1:]...)
 	command.Env = append(append(access.Without(os.Environ()), c.mark.Environment()), started.Environment...)
+	command.Dir = started.Folder
 	command.Stdout, command.Stderr = printed, printed
 	// Keep the terminal's Ctrl-C from the nodes: muster stops them itself.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: inGroup(c.Members[self].Group)}
 	release, err := host.StartGuarded(command)
 	if err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
@@ -113,6 +120,21 @@ func (c *Cluster) start(registry registries.Registry, fetched string, self int) 
 		c.Ended <- fmt.Errorf("%s exited (%v); %s", name, command.ProcessState, n.explain())
 	}()
 	return nil
+}
+
+// inGroup returns this process's credential with another group ID, or nil for 0.
+func inGroup(group int) *syscall.Credential {
+	if group == 0 {
+		return nil
+	}
+	return &syscall.Credential{Uid: uint32(os.Getuid()), Gid: uint32(group), NoSetGroups: true}
+}
+
+// MaySetGroup reports whether nodes can have a Member.Group. That needs root, and a user namespace must map the ID.
+func MaySetGroup(group int) bool {
+	trial := exec.Command("/bin/sh", "-c", "")
+	trial.SysProcAttr = &syscall.SysProcAttr{Credential: inGroup(group)}
+	return trial.Run() == nil
 }
 
 // await waits until all nodes are ready.

@@ -13,7 +13,9 @@ import (
 
 	"muster/internal/runner/live"
 	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/source"
 	"muster/model/progress"
+	"muster/model/run"
 	"muster/registries"
 	"muster/registries/cluster"
 	"muster/registries/known"
@@ -21,19 +23,25 @@ import (
 
 // This file implements muster up. It starts a local cluster of muster's registry or of a released one.
 
-// ownHosts is the preferred prefix of the nodes' loopback addresses, since users try 127.0.0.1 first.
-const ownHosts = "127.0.0"
+const (
+	// ownHosts is the preferred prefix of the nodes' loopback addresses, since users try 127.0.0.1 first.
+	ownHosts = "127.0.0"
+	// A user's servers connect from 127.0.0.1, as the clients do. So that a firewall can still tell each link apart,
+	// no node has that address, and each runs in a group of its own, from firstGroup on.
+	usersHosts = "127.0.2"
+	firstGroup = 61001
+)
 
-// Up starts a cluster of the registry NAME[@VERSION], or of muster's own if name is empty, and prints its addresses on
-// out. It stops the cluster when ctx ends or a node exits. Unless mayExpose is set, it refuses a server that other
-// computers could reach.
-func Up(ctx context.Context, name string, nodes int, mayExpose bool, out, log io.Writer) error {
+// Up starts a cluster of the spec's Registry or System, or else of muster's own nodes, and prints its addresses on
+// out. It stops the cluster when ctx ends or a node exits. Unless mayExpose is set, it refuses a released server that
+// other computers could reach.
+func Up(ctx context.Context, spec source.Spec, nodes int, mayExpose bool, out, log io.Writer) error {
 	open.RemoveLeftovers(log)
-	release, err := install(ctx, name, mayExpose, log)
+	release, err := install(ctx, spec, mayExpose, log)
 	if err != nil {
 		return err
 	}
-	members, err := cluster.Place(release.Facts(), nodes, ownHosts)
+	members, err := place(release.Facts(), nodes)
 	if err != nil {
 		return err
 	}
@@ -56,12 +64,33 @@ func Up(ctx context.Context, name string, nodes int, mayExpose bool, out, log io
 	return errors.Join(err, started.Close())
 }
 
-// install fetches or builds the server that Run is to start.
-func install(ctx context.Context, name string, mayExpose bool, log io.Writer) (*live.Release, error) {
-	if name == "" {
+// place chooses the nodes' addresses. Those of a system file also get groups, if this process may set them.
+func place(facts registries.Facts, nodes int) ([]registries.Member, error) {
+	if facts.Options[run.OptionSystem] == "" {
+		return cluster.Place(facts, nodes, ownHosts)
+	}
+	members, err := cluster.Place(facts, nodes, usersHosts)
+	if cluster.MaySetGroup(firstGroup) {
+		for i := range members {
+			members[i].Group = firstGroup + i
+		}
+	}
+	return members, err
+}
+
+// install fetches or builds the server that Up is to start.
+func install(ctx context.Context, spec source.Spec, mayExpose bool, log io.Writer) (*live.Release, error) {
+	switch {
+	case spec.System != "":
+		resolved, err := spec.Resolve()
+		if err != nil {
+			return nil, err
+		}
+		return open.Install(ctx, resolved.Server, log)
+	case spec.Registry == "":
 		return buildOwnNode(ctx, log)
 	}
-	registry, version, err := known.Find(name)
+	registry, version, err := known.Find(spec.Registry)
 	if err == nil && !mayExpose {
 		err = refuseExposure(registry.Facts()) // before a fetch of minutes
 	}
@@ -119,6 +148,9 @@ func printMembers(out io.Writer, release *live.Release, started *cluster.Cluster
 		processes = append(processes, strconv.Itoa(started.PID(i)))
 		address := facts.Scheme + m.Address(0) + facts.Path
 		all, hosts = append(all, address), append(hosts, m.Address(0))
+		if m.Group != 0 {
+			address += fmt.Sprintf("  in the group %d", m.Group)
+		}
 		fmt.Fprintf(out, "  %s  %s\n", m.Name, address)
 	}
 	fmt.Fprintf(out, "Process IDs: %s\n", strings.Join(processes, ", "))

@@ -55,6 +55,7 @@ func (f *File) Facts() registries.Facts {
 		ParseLog:   f.logParser(), Ranges: f.Ranges, Triggers: f.triggers(), Store: f.storeFeatures(),
 		Flags:   []string{"--system", f.Path},
 		Options: map[string]string{run.OptionSystem: f.Path, run.OptionSystemHash: f.StartHash()},
+		Use:     run.CommandLine("muster", "live", "calm", "--system", f.Path) + " --target {hosts}",
 		Secrets: f.secrets(),
 	}
 	facts.Traits.ReadsAnyReplica = slices.Contains(f.Tolerances, verdict.StaleRoute)
