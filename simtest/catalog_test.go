@@ -14,6 +14,8 @@ import (
 
 	"muster/internal/runner/live"
 	"muster/internal/runner/programs"
+	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/source"
 	"muster/internal/runner/target"
 	"muster/model/testing/slow"
 	"muster/registries/cluster"
@@ -113,8 +115,8 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 	withCommands := "-muster.target " + target + " -muster.commands " + commands
 	free := freeAddresses(t, 1)
 	for _, c := range []struct{ flags, program, want string }{
-		{"-muster.target " + target, "", "paused injects faults, which the target gets only with -muster.commands"},
-		{withCommands, "", "paused harms the target, so it needs -muster.allow-faults"},
+		{"-muster.target " + target + " -timeout 35s", "", "calm needs "}, // it stands in for the faults
+		{withCommands + " -timeout 35s", "", "-muster.allow-faults (for make: ALLOW_FAULTS=1) would add"},
 		{withCommands + " -muster.allow-faults -timeout 35s", "", "give a longer -timeout"},
 		{"-muster.target " + target + " -muster.allow-faults", "", "-muster.allow-faults needs -muster.commands"},
 		{"-muster.commands " + commands, "", "need -muster.target"},
@@ -151,6 +153,28 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 			"PROGRAM="+target, "SCENARIOS=suite/quiet.yaml")
 		require.Regexp(t, `^ok .*\ds\n$`, output)
 	}
+}
+
+func TestTheSuiteRunsOnTheClusterOfASystemFile(t *testing.T) {
+	slow.Test(t, "it runs in real time")
+	t.Parallel()
+	spec, err := source.Spec{Live: true, System: "../cmd/muster/testdata/phonebook/system.yaml"}.Resolve()
+	require.NoError(t, err)
+	server, err := open.Install(t.Context(), spec.Server, t.Output())
+	require.NoError(t, err)
+	members, err := cluster.Place(server.Facts(), 3, "127.0.3")
+	require.NoError(t, err)
+	started, err := cluster.Start(t.Context(), server, server.Fetched, members)
+	require.NoError(t, err)
+	defer started.Close()
+
+	run := project(t)
+	addresses := members[0].Address(0) + "," + members[1].Address(0) + "," + members[2].Address(0)
+	output := run("go test -v -run TestSuite -muster.out runs -muster.target "+addresses,
+		"XDG_STATE_HOME="+t.TempDir(), "PROGRAM="+spec.System, "SCENARIOS=leader-killed suite/quiet.yaml")
+	require.Equal(t, []string{"SKIP leader-killed", "PASS quiet"}, subtests(output), output)
+	require.Contains(t, output, "NO FAULT WAS TESTED. Not run: leader-killed.")
+	require.Contains(t, run("cat runs/TestSuite/junit.xml"), `name="not run: leader-killed"`)
 }
 
 func goCache(t *testing.T) string {

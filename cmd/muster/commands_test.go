@@ -66,18 +66,18 @@ func TestDryRunsOfTheExamples(t *testing.T) {
 	}
 }
 
-// upEtcd runs muster up etcd until the test ends, and returns the addresses and process IDs that it prints.
-func upEtcd(t *testing.T) (addresses, processes []string) {
+// up runs muster up until the test ends, and returns the nodes' addresses and process IDs.
+func up(t *testing.T, arguments ...string) (addresses, processes []string) {
 	out, printed := io.Pipe()
 	ended := make(chan int, 1)
 	go func() {
-		ended <- execute(t.Context(), []string{"up", "etcd"}, printed, os.Stderr)
+		ended <- execute(t.Context(), append([]string{"up"}, arguments...), printed, os.Stderr)
 		printed.Close()
 	}()
 	t.Cleanup(func() { <-ended })
 	for lines := bufio.NewScanner(out); lines.Scan() && !strings.HasPrefix(lines.Text(), "Ctrl-C"); {
-		if _, address, is := strings.Cut(lines.Text(), "  http://"); is {
-			addresses = append(addresses, address)
+		if fields := strings.Fields(lines.Text()); strings.HasPrefix(lines.Text(), "  n") {
+			addresses = append(addresses, strings.TrimPrefix(fields[1], "http://"))
 		} else if list, is := strings.CutPrefix(lines.Text(), "Process IDs: "); is {
 			processes = strings.Split(list, ", ")
 		}
@@ -92,7 +92,7 @@ func TestFailoverOfAClusterFromUp(t *testing.T) {
 		return
 	}
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	addresses, processes := upEtcd(t)
+	addresses, processes := up(t, "etcd")
 	text := "faults: {pause: {run: [sh, -c, 'kill -STOP $1', sh, '{node}'], undo: [sh, -c, 'kill -CONT $1', sh, '{node}']}}"
 	text += "\nnodes:\n"
 	for i, address := range addresses {

@@ -76,8 +76,8 @@ type isolatedCluster struct {
 	target string
 }
 
-// upInNamespace starts a registry, or muster's own nodes if that is nil.
-func upInNamespace(t *testing.T, registry registries.Registry) isolatedCluster {
+// upInNamespace starts a registry. If that is nil, it starts what the flags name, or else muster's own nodes.
+func upInNamespace(t *testing.T, registry registries.Registry, flags ...string) isolatedCluster {
 	if output, err := exec.Command("unshare", "--net", "ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
 		t.Skipf("SKIPPED: it needs root, unshare and iproute2: %v: %s", err, output)
 	}
@@ -89,7 +89,7 @@ func upInNamespace(t *testing.T, registry registries.Registry) isolatedCluster {
 		require.NoError(t, err)
 		arguments = append(arguments, facts.Name)
 	}
-	up := exec.CommandContext(t.Context(), "unshare", arguments...)
+	up := exec.CommandContext(t.Context(), "unshare", append(arguments, flags...)...)
 	up.Cancel = func() error { return up.Process.Signal(os.Interrupt) }
 	pipe, err := up.StdoutPipe()
 	require.NoError(t, err)
