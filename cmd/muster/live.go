@@ -33,9 +33,8 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 
 --target points the clients at a running cluster. The clients change only what the run has created, and remove it at
 the end. Without --allow-faults, scenarios with faults are named as not run; if no other is left, calm runs instead.
-If the cluster lacks Nacos's API, name it with --registry, or describe it with --system.
-It is judged by its server's defaults, unless --settings or cluster.settings describe it.
-Linearizable reads are judged if the nodes offer them, as those of a plain muster up do.
+If the cluster lacks Nacos's API, name it with --registry, or describe it with --system. It is judged by its server's
+defaults, unless --settings or cluster.settings describe it. Linearizable reads are judged if the nodes offer them.
 If muster is killed, --undo run removes the rest. For TLS and logins, set the variables of the registry's own client,
 such as ETCDCTL_CACERT, or MUSTER_CACERT and the others in docs/reference/live-clusters.md.
 

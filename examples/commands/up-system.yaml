@@ -9,8 +9,8 @@ nodes: # each name is the node's group, because all nodes and clients may connec
   - {address: "127.0.2.2:7000", name: "61002"}
   - {address: "127.0.2.3:7000", name: "61003"}
 faults:
-  # Each directed link has a table, so an undo ends no other cut. A closed socket has no group, and would deliver what it
-  # still holds, so the rules mark the connection. They stop it in both directions, and cannot make a one-way cut.
+  # Each directed link has a table, so an undo ends no other cut. A closed socket has no group, and would deliver what
+  # it still holds, so the rules mark the connection. They stop it in both directions, and cannot make a one-way cut.
   isolate: &cut
     run: [nft, table ip, &table "muster-{host}-{peer_host}", "{ chain cut { type filter hook output priority 0;",
       meta skgid, "{node}", ip daddr, "{peer_host}", ct mark set, "{node}", ";",

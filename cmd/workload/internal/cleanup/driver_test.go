@@ -104,7 +104,8 @@ func TestAnInterruptedCheckRemovesItsInstanceOrFails(t *testing.T) {
 			stored := map[model.Service][]model.Instance{}
 			driver := interruptedDriver{&storingDriver{down: down, stored: stored}, interrupt}
 			cluster := protocol.Cluster{Nodes: []protocol.Node{{Name: "n1", URL: "http://127.0.0.1:1"}}, Driver: driver}
-			err := trial.Check(ctx, cluster, model.HTTP, true, io.Discard, noLog)
+			persistent := trial.CheckOptions{Persistent: true}
+			err := trial.Check(ctx, cluster, model.HTTP, persistent, io.Discard, noLog)
 			require.Len(t, stored, 1)
 			for service, left := range stored {
 				if down > 0 {
