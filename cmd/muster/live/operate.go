@@ -26,8 +26,9 @@ import (
 	"muster/scenarios"
 )
 
-// operate makes the runs of a watch, or those with commands. journal is nil for a watch.
-func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
+// operate makes the runs of a watch, or those with commands. journal is nil for a watch. notRun names the
+// scenarios that have been left out.
+func (s Session) operate(ctx context.Context, journal *runbook.Journal, notRun []run.Omission) error {
 	s.Stderr = &sharedWriter{to: s.Stderr}
 	spec, err := s.Spec.Resolve()
 	if err != nil {
@@ -48,6 +49,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	if err != nil {
 		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
+	on.NotRun = append(on.NotRun, notRun...)
 	probes, err := newProbes(ctx, on, s.Commands)
 	defer closeProbes(probes)
 	if err != nil {

@@ -96,11 +96,16 @@ func (s Session) check() error {
 func (s Session) Run(ctx context.Context) (err error) {
 	var selected operated.Selection
 	needsConsent := s.Addresses != "" || s.Commands != nil
-	if needsConsent && !s.AllowsFaults && !s.Watches {
+	if needsConsent && !s.Watches {
 		if selected, err = s.cluster().Select(s.Scenarios, s.seeds(), "--"); err != nil {
 			return err
 		}
 		s.Scenarios = selected.Scenarios
+		for _, line := range reports.OmissionLines(selected.NotRun) {
+			fmt.Fprintln(s.Stderr, line)
+		}
+	}
+	if !s.AllowsFaults {
 		s.Commands = nil
 	}
 	var journal *runbook.Journal
@@ -131,16 +136,13 @@ func (s Session) Run(ctx context.Context) (err error) {
 		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
 	if s.isOperated() {
-		return s.operate(ctx, journal)
+		return s.operate(ctx, journal, selected.NotRun)
 	}
 	on, chosen, err := s.Axes.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
 	if err != nil {
 		return simulate.MarkInterrupted(ctx, s.Out, err)
 	}
 	on.NotRun = append(on.NotRun, selected.NotRun...)
-	for _, line := range reports.OmissionLines(selected.NotRun) {
-		fmt.Fprintln(s.Stderr, line)
-	}
 	defer fmt.Fprint(s.Stdout, selected.Notice) // last, so that nobody takes the verdicts for those of the faults
 	b := s.batch(on)
 	b.Resume = s.Axes.Combinations() > 1 && !s.Again // any other live run is always made again

@@ -28,13 +28,20 @@ func CheckSystems(w io.Writer, names []string) (others []string, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		command := "simulate"
-		if file.Server == "" {
-			command = "live"
+		spec := source.Spec{System: name, Live: file.Server == ""}
+		command := []string{"muster", "simulate", "calm", "--system", name}
+		if spec.Live {
+			command[1] = "live"
 		}
-		fmt.Fprintf(w, "%s is a valid system file. To start %s, run: %s\n", name, file.Name,
-			run.CommandLine("muster", command, "calm", "--system", name))
-		if err := printApplicable(w, source.Spec{System: name, Live: file.Server == ""}); err != nil {
+		if !file.StartsNodes() {
+			command = append(command, "--target", "ADDRESSES")
+		}
+		fmt.Fprintf(w, "%s is a valid system file. To test %s, run: %s\n", name, file.Name,
+			run.CommandLine(command...))
+		if !file.StartsNodes() { // what applies depends on the cluster and its commands
+			continue
+		}
+		if err := printApplicable(w, spec); err != nil {
 			return nil, err
 		}
 	}

@@ -23,8 +23,9 @@ type Selection struct {
 }
 
 // Select applies the rule of consent. Without AllowsFaults, no scenario with faults runs, not even in part, because its
-// name would stand for faults that nobody has injected. If no other scenario is left, calm runs instead. flagPrefix
-// begins the caller's flags, such as "--". Select contacts nothing.
+// name would stand for faults that nobody has injected. If no other scenario is left, calm runs instead. It also leaves
+// out the scenarios of a group that cannot run. flagPrefix begins the caller's flags, such as "--". Select contacts
+// nothing.
 func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix string) (Selection, error) {
 	consent, variables := flagPrefix+"allow-faults", "ALLOW_FAULTS=1"
 	if c.Commands == nil {
@@ -35,19 +36,28 @@ func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix 
 	var withheld, possible, kinds []string
 	for _, s := range chosen {
 		harms := s.Plan.HasFaults() || s.Draw != nil
-		if c.AllowsFaults || !harms {
+		isPermitted := c.AllowsFaults || !harms
+		fitted, err := c.Fit(s, seeds...)
+		why := "faults need your consent: " + consent
+		switch {
+		case isPermitted && (err == nil || !s.IsImplied):
 			selected.Scenarios = append(selected.Scenarios, s)
 			continue
-		}
-		withheld = append(withheld, s.Name)
-		why := "faults need your consent: " + consent
-		if fitted, err := c.Fit(s, seeds...); err != nil {
+		case isPermitted:
+			why = err.Error()
+		case err != nil:
+			withheld = append(withheld, s.Name)
 			why = "even with consent to faults, " + err.Error()
-		} else {
+		default:
+			withheld = append(withheld, s.Name)
 			possible = append(possible, s.Name)
 			kinds = append(kinds, harmfulKinds(fitted)...)
 		}
 		selected.NotRun = append(selected.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: why})
+	}
+	if len(withheld) == 0 && len(selected.Scenarios) == 0 {
+		return selected, fmt.Errorf("none of these scenarios can run on that cluster; for example, %s",
+			selected.NotRun[0].Why)
 	}
 	if len(withheld) == 0 {
 		return selected, nil

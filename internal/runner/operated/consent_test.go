@@ -27,6 +27,7 @@ faults: {pause: {run: [echo, "{node}"], undo: [echo, "{node}"]}}`), 0o666))
 	}{
 		{Cluster{}, "calm", "calm", ""},
 		{Cluster{Commands: pauses, AllowsFaults: true}, "node-paused", "node-paused", ""},
+		{Cluster{Commands: pauses, AllowsFaults: true}, "failover", "node-paused", ""},
 		{Cluster{}, "leader-killed node-paused", "calm",
 			"NO FAULT WAS TESTED. Not run: leader-killed, node-paused. Only calm was tried, which has no faults. " +
 				"--commands FILE --allow-faults (for make: COMMANDS=FILE ALLOW_FAULTS=1) would add leader-killed and " +
@@ -37,7 +38,7 @@ faults: {pause: {run: [echo, "{node}"], undo: [echo, "{node}"]}}`), 0o666))
 				"--allow-faults (for make: ALLOW_FAULTS=1) would add node-paused."},
 		{Cluster{}, "split calm", "calm", "NO FAULT WAS TESTED. Not run: split."},
 	} {
-		chosen, err := source.FindScenarios(strings.Fields(c.chosen))
+		chosen, err := spec.FindScenarios(strings.Fields(c.chosen))
 		require.NoError(t, err)
 		c.cluster.Spec = spec
 		selected, err := c.cluster.Select(chosen, []uint64{1}, "--")

@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"errors"
 	"fmt"
 
 	"muster/internal/runner/system"
@@ -17,7 +18,7 @@ type Selection struct {
 }
 
 // All adapts the chosen scenarios. If there are none, it selects the catalog's scenarios that the system supports, or
-// its clients' own scenario.
+// its clients' own scenario. It fails if none of the chosen ones fits.
 func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	all := Selection{Omitted: map[string][]run.Omission{}}
 	wholeCatalog := len(chosen) == 0
@@ -57,6 +58,13 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 		}
 		all.Scenarios = append(all.Scenarios, fitted)
 		all.Omitted[fitted.Varied.Title(fitted.Name)] = omitted
+	}
+	if len(all.Scenarios) == 0 && !wholeCatalog {
+		var refused []error
+		for _, o := range all.NotRun {
+			refused = append(refused, &NotApplicableError{o.What, d.Server.Name, o.Why})
+		}
+		return all, errors.Join(refused...)
 	}
 	return all, nil
 }

@@ -44,7 +44,7 @@ func Prepare(
 	}
 	printSkipped(d, log, fitted.NotRun)
 	if len(fitted.Scenarios) == 0 && len(chosen) > 0 {
-		return nil, nil, fmt.Errorf("none of these scenarios applies to %s", d.Server.Name)
+		return nil, nil, fmt.Errorf("none of these scenarios can run on real processes of %s", d.Server.Name)
 	}
 	upgrades := slices.ContainsFunc(fitted.Scenarios, fit.Upgrades)
 	if d.Server.Next != nil && !upgrades {
