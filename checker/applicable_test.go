@@ -30,14 +30,15 @@ func TestAFaultThatCannotTouchASystemMakesABuiltInScenarioInapplicable(t *testin
 	require.Equal(t, exit.OK, exit.ForRun(in.Run, true, verdicts))
 
 	for name, change := range map[string]func(*sketch){
-		"a user's file":   func(s *sketch) { s.in.Run.Definition = "" },
-		"muster's node":   func(s *sketch) { s.in.Run.Options = nil },
-		"real processes":  func(s *sketch) { on("live", s) },
-		"a cut":           func(s *sketch) { s.in.Plan.Injections[0].Kind = run.KindIsolate },
-		"a skipped fault": func(s *sketch) { skippedFor(s, "there is no leader") },
-		"a surveyed call": func(s *sketch) { under(`{"plan": [{"fault": {"call": "sync in Append@3fa2c1d0"}}]}`, s) },
-		"too few calls":   func(s *sketch) { s.in.Bounds.MinOperations = 1000 },
-		"a violation":     func(s *sketch) { s.lists("c2", 6, 6.1) },
+		"a user's file":      func(s *sketch) { s.in.Run.Definition = "" },
+		"muster's node":      func(s *sketch) { s.in.Run.Options = nil },
+		"real processes":     func(s *sketch) { on("live", s) },
+		"a cut":              func(s *sketch) { s.in.Plan.Injections[0].Kind = run.KindIsolate },
+		"a skipped fault":    func(s *sketch) { skippedFor(s, "there is no leader") },
+		"a surveyed call":    func(s *sketch) { under(`{"plan": [{"fault": {"call": "sync in Append@3fa2c1d0"}}]}`, s) },
+		"too few calls":      func(s *sketch) { s.in.Bounds.MinOperations = 1000 },
+		"a missed condition": func(s *sketch) { s.sometimes(history.MemberDown) },
+		"a violation":        func(s *sketch) { s.lists("c2", 6, 6.1) },
 	} {
 		s := builtIn(run.KindReset)
 		change(s)

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/words"
 	"muster/reports/plots"
@@ -135,11 +136,30 @@ func (c *runCount) add(r Result) {
 	}
 }
 
+func (c runCount) isNoneApplicable() bool { return c.runs == 0 && c.inapplicable > 0 }
+
+// exitCode returns the code that the runs earn together, besides their own. They fail if none was applicable.
+func (c runCount) exitCode() int {
+	if c.isNoneApplicable() {
+		return exit.Failed
+	}
+	return exit.OK
+}
+
+// ExitCode returns the exit code of a command with these results.
+func ExitCode(results []Result) int {
+	code := countRuns(results).exitCode()
+	for _, r := range results {
+		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
+	}
+	return code
+}
+
 // headline summarizes the runs and returns the CSS class of the summary.
 func (c runCount) headline() (text, mood string) {
 	runs := words.Counted(c.runs, "run")
 	switch {
-	case c.runs == 0 && c.inapplicable > 0:
+	case c.isNoneApplicable():
 		return "no run was applicable", "unsure"
 	case c.runs == 0:
 		return "no runs yet", "quiet"

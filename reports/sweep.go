@@ -150,6 +150,9 @@ func (s *Sweep) Omissions() []string { return append(s.omitted.lines(), s.known.
 // Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }
 
+// ExitCode returns the code that the runs earn together, besides their own.
+func (s *Sweep) ExitCode() int { return s.count.exitCode() }
+
 // Headline returns a line on how many runs were not as expected.
 func (s *Sweep) Headline() string {
 	words, _ := s.count.headline()

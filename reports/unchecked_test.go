@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/run"
 )
@@ -94,6 +95,10 @@ func TestNoReportCountsAnInapplicableRunAsAPass(t *testing.T) {
 
 	var sweep Sweep
 	sweep.Add(results[0].Digest())
+	require.Equal(t, exit.Failed, sweep.ExitCode())
+	require.Equal(t, exit.Failed, ExitCode(results[:1]))
 	sweep.Add(results[1].Digest())
+	require.Equal(t, exit.OK, sweep.ExitCode())
+	require.Equal(t, exit.OK, ExitCode(results))
 	require.Contains(t, sweep.Headline(), "1 more run was not applicable")
 }

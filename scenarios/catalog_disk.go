@@ -72,8 +72,6 @@ func diskScenarios() []Scenario {
 			Claim: "A node whose disk ignores fsync and then loses power recovers the lost data from its peers.",
 			Source: "Drives with volatile caches; Alagappan et al., Protocol-Aware Recovery (FAST 2018): one node's " +
 				"data loss must not spread.",
-			// The other disks would also garble what the node has synced, which is a matter for bit-rot.
-			Cluster: Cluster{Nodes: 3, Disk: Ext4Disk},
 			Plan: Plan{
 				Around(14*time.Second, injectWithin, LyingDisk(Node(1))),
 				Around(22*time.Second, injectWithin, Crash(Node(1))),

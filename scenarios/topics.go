@@ -7,7 +7,7 @@ import (
 	"muster/model/run"
 )
 
-// Topic is what users call a group of scenarios. Its members follow from their faults, so a scenario can be in several.
+// Topic is a group of built-in scenarios. Its members follow from their faults, so a scenario can be in several.
 type Topic struct {
 	// Name selects its scenarios in commands. About says what they have in common.
 	Name, About string
@@ -32,8 +32,8 @@ func Topics() []Topic {
 		ofMembers = run.ChangesMembers | run.FalsifiesMembers | run.ChangesAddress | run.ChangesBuild
 	)
 	return []Topic{
-		{Name: "basics", About: "no node, link, clock or disk has a fault", has: func(s Scenario) bool {
-			return s.Draw == nil && !injects(^(run.Operates | run.EnablesDefect | run.DisablesDefects))(s)
+		{Name: "basics", About: "no faults", has: func(s Scenario) bool {
+			return s.Draw == nil && !s.Plan.HasFaults()
 		}},
 		{Name: "failover", About: "another node must replace the leader", has: changesLeader},
 		{Name: "partitions", About: "links are cut", has: injects(run.BlocksPackets)},
@@ -42,6 +42,7 @@ func Topics() []Topic {
 		{Name: "members", About: "the members, their addresses or their versions change", has: injects(ofMembers)},
 		{Name: "network", About: "links are slow, lossy or reset, or DNS fails", has: injects(ofNetwork)},
 		{Name: "crashes", About: "nodes lose power, or are killed, paused or starved", has: injects(ofProcesses)},
+		{Name: "defects", About: "muster's node has a deliberate bug for a while", has: injects(run.EnablesDefect)},
 		{Name: "random", About: "the seed draws the faults", has: func(s Scenario) bool { return s.Draw != nil }},
 		{Name: "families", About: "hundreds of short runs each", entries: familyEntries},
 		{Name: "applications", About: "the catalog for your own providers and consumers", entries: ApplicationCatalog},

@@ -21,7 +21,6 @@ import (
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
-	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
 	"muster/model/run"
 	"muster/scenarios"
@@ -169,15 +168,7 @@ func (on *target) fit(s scenarios.Scenario, seeds []uint64) (scenarios.Scenario,
 	if operated.HasFaults(s) {
 		return on.Fit(s, seeds...)
 	}
-	spec, err := on.Spec.Resolve()
-	if err != nil {
-		return s, err
-	}
-	fitted, err := fit.All(spec.Description, []scenarios.Scenario{s})
-	if err != nil {
-		return s, err
-	}
-	return fitted.Scenarios[0], nil
+	return on.FitWithoutFaults(s)
 }
 
 // undoTime is what go test's timeout must leave for undoing the faults and removing the run's data.

@@ -28,7 +28,7 @@ var (
 )
 
 func init() {
-	const usage = "the `mode` of simulated disks, ext4 or strict (default: by the seed)"
+	const usage = "the `mode` of simulated disks: ext4, common or strict (default: by the seed)"
 	flag.Func("muster.disk", usage, func(name string) error {
 		mode, err := disk.ParseMode(name)
 		forcedDisk = &mode

@@ -65,7 +65,8 @@ func TestARunOfTheCatalogSaysWhatItDidNotTest(t *testing.T) {
 	file := regd(t, edit{"test/system.yaml", "ranges:", "# ranges:"}, closes)
 	out := t.TempDir()
 	said := withCode(t, exit.OK, "simulate", "except", "basics", "partitions", "disks", "crashes", "random", "families",
-		"clock-storm", "standing-skew", "far-leader", "bad-network", "connections-reset", "--system", file, "--out", out)
+		"clock-storm", "standing-skew", "far-leader", "bad-network", "connections-reset",
+		"--system", file, "--out", out)
 	require.Contains(t, said, "nameless seed 1: not applicable")
 	require.Contains(t, said, "1 run, every verdict as expected; 1 more run was not applicable")
 	summary := withCode(t, exit.OK, "report", "--markdown", out)

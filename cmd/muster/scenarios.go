@@ -79,6 +79,14 @@ Pass the file, or a folder of such files, to muster simulate in place of a name.
 			if len(names) == 0 {
 				chosen = scenarios.Catalog()
 			}
+			isImpliedFamily := func(s scenarios.Scenario) bool {
+				_, isFamily := s.Family()
+				return isFamily && s.IsImplied
+			}
+			printable := slices.DeleteFunc(slices.Clone(chosen), isImpliedFamily)
+			if (asJSON || asYAML) && len(printable) > 0 {
+				chosen = printable
+			}
 			for i, s := range chosen {
 				if _, isFamily := s.Family(); isFamily && (asJSON || asYAML) {
 					return fmt.Errorf("%s is a family, whose runs are made from what the system does, so no file can "+

@@ -125,6 +125,11 @@ func (t *tallier) count(o outcome) {
 	if o.Err != nil {
 		t.err = fmt.Errorf("trying %q: %w", o.Scenario.Claim, o.Err)
 	}
+	if !o.isApplicable() {
+		t.Inapplicable++
+		t.atPlaces(o.trial, func(p *run.Place) { p.Trials-- })
+		return
+	}
 	t.Runs++
 	rank := severityOf(o.Result)
 	t.atPlaces(o.trial, func(p *run.Place) {

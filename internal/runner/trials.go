@@ -9,6 +9,7 @@ import (
 	"iter"
 	"slices"
 
+	"muster/checker/verdict"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
 	"muster/model/pool"
@@ -117,11 +118,13 @@ type outcome struct {
 	sites []scenarios.Site
 }
 
+func (o outcome) isApplicable() bool { return verdict.WhyNotApplicable(o.Verdicts) == "" }
+
 // branches returns the branches of the members that have passed, in the order in which they can be forked.
 func (e expansion) branches(members []outcome) (all []trial) {
 	memberOf := map[string]int{} // by place
 	for _, m := range members {
-		if !m.Judged || severityOf(m.Result) > knownFailure {
+		if !m.Judged || severityOf(m.Result) > knownFailure || !m.isApplicable() {
 			continue
 		}
 		branches := fit.Branches(e.System.Description, e.family, m.Scenario, m.sites)

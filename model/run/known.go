@@ -40,7 +40,7 @@ type KnownFailure struct {
 	// Logged, if not empty, is a text that a node must have logged by the end of the incident. If nodes showed the
 	// incident, it must be one of them.
 	Logged string `json:"logged,omitempty"`
-	// Disk, if not empty, is the mode that the nodes' disks must have: ext4 or strict.
+	// Disk, if not empty, is the mode that the nodes' disks must have: ext4, common or strict.
 	Disk string `json:"disk,omitempty"`
 	// MaxNodes, if not nil, limits the nodes that showed the incident. With 0, only subscribers may.
 	MaxNodes *int `json:"max_nodes,omitempty"`

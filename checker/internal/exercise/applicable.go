@@ -36,7 +36,7 @@ func MarkInapplicable(in history.Input, verdicts []verdict.Verdict) {
 		}
 		reasons = append(reasons, noEffect(s).Text)
 	}
-	if len(reasons) > 0 {
+	if hasNoOtherShortfall := len(reasons) == len(verdicts[at].Evidence); hasNoOtherShortfall {
 		verdicts[at].Cause = verdict.CauseNotApplicable
 		verdicts[at].Reason = words.OneLine(strings.Join(reasons, "; "))
 	}

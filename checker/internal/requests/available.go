@@ -49,7 +49,7 @@ func Available(in history.Input, unrecovered []account.Outage, stopped conclude.
 		Duties: DutiesOf(in), since: map[series]time.Duration{}, reported: map[series]bool{},
 		coverage: conclude.Counting("call"), witnesses: newWitnesses(in), denied: deniedHeartbeats(in),
 		excused: tolerance.Available.For(in, "outage"), relapses: map[relapseKey]*relapses{},
-		streaks: map[string]streak{}, wasAllowed: map[series]bool{},
+		streaks: map[string]streak{}, allowedAt: map[series]time.Duration{},
 	}
 	f.excused.Subject = "A failed request"
 	for _, node := range f.exited {
@@ -144,8 +144,8 @@ type failures struct {
 	// since holds when the first request was sent of each series that is failing.
 	since    map[series]time.Duration
 	reported map[series]bool
-	// wasAllowed is set for such a series if tolerances explain all its failures so far.
-	wasAllowed map[series]bool
+	// allowedAt holds the time of the last failure of such a series, as long as tolerances explain all of them.
+	allowedAt map[series]time.Duration
 	// outages follows the reported series until they succeed. wrongAnswers are the evidence of other incidents.
 	outages      incident.Tracker[series]
 	wrongAnswers []verdict.Evidence
@@ -221,11 +221,12 @@ func (f *failures) add(o *model.Operation) {
 			}
 		case !owed:
 			f.outages.StillBehind(s, took.To)
-		case !failing, !f.owes(o, period), f.wasAllowed[s] && f.beginsFault(period):
+		case !failing, !f.owes(o, period), f.meetsNextFault(s, took):
 			f.since[s] = took.From
-			f.wasAllowed[s] = f.excused.Find(o) != ""
+			f.allowedAt[s] = took.To
+			f.noteAllowance(s, o, took)
 		default:
-			f.wasAllowed[s] = f.wasAllowed[s] && f.excused.Find(o) != ""
+			f.noteAllowance(s, o, took)
 			if took.From >= f.Latest(since, f.Bounds.Sync) {
 				f.report(s, o, period)
 			}
@@ -238,15 +239,26 @@ func (f *failures) add(o *model.Operation) {
 	}
 }
 
-// beginsFault reports whether a fault begins in a period. Clients leave a node that has failed, so their next request
-// there may meet the next fault. The two failures are then no outage:
+// noteAllowance updates allowedAt after a failure.
+func (f *failures) noteAllowance(s series, o *model.Operation, took facts.Span) {
+	if _, wasAllowed := f.allowedAt[s]; wasAllowed && f.excused.Find(o) != "" {
+		f.allowedAt[s] = took.To
+	} else {
+		delete(f.allowedAt, s)
+	}
+}
+
+// meetsNextFault reports whether a request is the first of its series for longer than Bounds.Sync, a new fault has
+// begun meanwhile, and the earlier failures were allowed. Clients leave a node that fails, so that is no outage:
 //
 //	faults            |=====|                |=====|
 //	requests at n2       x                    x  o        the first x is allowed
-func (f *failures) beginsFault(period facts.Span) bool {
-	return slices.ContainsFunc(f.in.Plan.Injections, func(s run.Injection) bool {
-		return s.HadEffect && s.Harms() && period.From < s.At && s.At <= period.To
-	})
+func (f *failures) meetsNextFault(s series, took facts.Span) bool {
+	last, wasAllowed := f.allowedAt[s]
+	beginsMeanwhile := func(fault run.Injection) bool {
+		return fault.HadEffect && fault.Harms() && last < fault.At && fault.At <= took.To
+	}
+	return wasAllowed && took.From > last+f.Bounds.Sync && slices.ContainsFunc(f.in.Plan.Injections, beginsMeanwhile)
 }
 
 // The reasons for which a call may fail although its node must serve it.

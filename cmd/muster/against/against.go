@@ -18,6 +18,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"time"
 
 	"muster/cmd/muster/simulate"
@@ -76,8 +77,12 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(omitted, changes))
 	c.seeds = seeds
 	for _, s := range chosen {
-		c.arguments = appendNew(c.arguments, cmp.Or(s.File, s.Name))
+		isLeftOut := slices.ContainsFunc(changed.NotRun, func(o run.Omission) bool { return o.What == s.Name })
+		if !s.IsImplied || !isLeftOut {
+			c.arguments = appendNew(c.arguments, cmp.Or(s.File, s.Name))
+		}
 	}
+	c.namesCases = slices.ContainsFunc(chosen, func(s scenarios.Scenario) bool { return !s.IsImplied })
 	return c.run(ctx, changed, func(limited context.Context) (_ caseSource, err error) {
 		if c.lost, err = c.lostScenarios(ctx); err != nil {
 			return nil, err

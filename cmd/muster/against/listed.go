@@ -29,9 +29,8 @@ func (c *comparison) simulated(ctx context.Context, fitted []scenarios.Scenario)
 			plain = append(plain, s)
 		}
 	}
-	named := len(c.arguments) > 0
-	trials, err := c.listTrials(ctx, families, named)
-	return c.changedFirst(trials, &queue{caseSource: c.list(plain, named), share: scenariosShare}), err
+	trials, err := c.listTrials(ctx, families, c.namesCases)
+	return c.changedFirst(trials, &queue{caseSource: c.list(plain, c.namesCases), share: scenariosShare}), err
 }
 
 // catalog returns the scenarios of the catalog that need no further program, as cases of a search.
@@ -55,7 +54,7 @@ func (c *comparison) catalog(ctx context.Context) (cases []*candidate, _ error) 
 	return cases, err
 }
 
-// list returns the source for fitted scenarios. named is false for the catalog.
+// list returns the source for fitted scenarios. named is false for the catalog and for groups.
 func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	l := &listed{}
 	for _, s := range fitted {
@@ -65,7 +64,7 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 			s = s.WithFailoverProbe()
 		}
 		l.waiting = append(l.waiting, &candidate{
-			scenario: s, seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named,
+			scenario: s, seed: *cmp.Or(c.Seed, s.Seed, new(uint64(1))), named: named && !s.IsImplied,
 			minimum: cmp.Or(c.seeds, (minPairs+len(fitted)-1)/len(fitted)),
 		})
 	}

@@ -112,9 +112,11 @@ type comparison struct {
 	Options
 	folder string
 	named  source.Base
-	builds builds
-	aim    aim
-	source caseSource
+	// namesCases is set if the user has named scenarios, and not only groups. The comparison must then finish them.
+	namesCases bool
+	builds     builds
+	aim        aim
+	source     caseSource
 	// ignored names the properties that a search does not judge.
 	ignored []string
 	// began is when the time of --for began, and preparing the part of it before the first run.

@@ -269,7 +269,7 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 	}
 	untried := c.describeTrials(r, ended)
 	// A search promises no case, but a family that muster simulate names is compared only by all its trials.
-	isIncomplete := !c.isSearch && len(c.arguments) > 0 && len(untried)+len(c.unlisted) > 0
+	isIncomplete := c.namesCases && len(untried)+len(c.unlisted) > 0
 	return append(unfinished, untried...), named || isIncomplete
 }
 

@@ -15,11 +15,21 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
+	"muster/reports"
 	"muster/scenarios"
 )
 
 // DryRun prints the commands that Run would run. It runs none, and contacts nothing.
 func (s Session) DryRun(ctx context.Context) error {
+	s.AllowsFaults = true
+	selected, err := s.cluster().Select(s.Scenarios, s.seeds(), "--")
+	if err != nil {
+		return err
+	}
+	s.Scenarios = selected.Scenarios
+	for _, line := range reports.OmissionLines(selected.NotRun) {
+		fmt.Fprintln(s.Stderr, line)
+	}
 	if err := s.check(); err != nil {
 		return err
 	}

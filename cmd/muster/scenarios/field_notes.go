@@ -161,7 +161,7 @@ var notes = withObjectives(map[string]note{
 	"cluster.disk": {values: spelled(scenarios.Ext4Disk, scenarios.CommonDisk, scenarios.StrictDisk),
 		says: "What survives a crash on simulated machines. The default is `ext4`."},
 	"cluster.unsynced_start": {
-		says: "On the `strict` disk, do not make the names of files and folders durable once the cluster has started."},
+		says: "Do not make the names of files and folders durable once the cluster has started."},
 	"cluster.start_within": {usual: "3s for muster's node and `--node`; less if something happens before 8s",
 		says: "On simulated machines, the seed delays each node's first start by up to this time, so that their " +
 			"periodic tasks are out of step. The delays leave at least 5s of `load.warm_up`."},

@@ -45,7 +45,8 @@ func ListByGroup(w io.Writer) error {
 		}
 		text.WriteString("\n")
 	}
-	_, err := fmt.Fprintln(w, text.String()+"Commands take scenarios and groups: muster simulate failover disks except split")
+	text.WriteString("Commands take scenarios and groups: muster simulate failover disks except split\n")
+	_, err := io.WriteString(w, text.String())
 	return err
 }
 

@@ -125,8 +125,10 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 	}
 	unrun := func() []run.Omission { return nil }
 	if b.NamesUnrunCode && len(finished) == 0 {
-		if unrun, err = b.watchCode(ctx); err != nil {
-			return err
+		if watched, err := b.watchCode(ctx); err == nil {
+			unrun = watched
+		} else { // the runs matter more
+			fmt.Fprintln(b.Stderr, "muster: cannot tell which code runs:", err)
 		}
 	}
 	results, stopped := b.Run(ctx, pending)
@@ -265,12 +267,7 @@ func Table(w io.Writer, results []reports.Result) (code int, err error) {
 
 // printResults is like Table. With whatIf, it prints the table of reports.WhatIf instead, and returns its answers.
 func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int, answers string, err error) {
-	for _, r := range results {
-		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
-	}
-	if len(results) > 0 && !slices.ContainsFunc(results, reports.Result.IsApplicable) {
-		code = exit.Failed
-	}
+	code = reports.ExitCode(results)
 	table, screen := w, terminal.Screen(w)
 	if screen != nil {
 		table = screen

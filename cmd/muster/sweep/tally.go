@@ -190,5 +190,5 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 	case t.sum.Runs < t.sum.Planned:
 		return &exit.Error{Code: t.status, Err: fmt.Errorf("stopped by --stop-after %d: %s", t.stopAfter, resume)}
 	}
-	return exit.With(t.status, nil)
+	return exit.With(exit.Worse(t.status, t.sum.ExitCode()), nil)
 }

@@ -38,6 +38,9 @@ func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix 
 		harms := s.Plan.HasFaults() || s.Draw != nil
 		isPermitted := c.AllowsFaults || !harms
 		fitted, err := c.Fit(s, seeds...)
+		if runsPlainly := !harms && !c.AllowsFaults; runsPlainly {
+			fitted, err = c.FitWithoutFaults(s)
+		}
 		why := "faults need your consent: " + consent
 		switch {
 		case isPermitted && (err == nil || !s.IsImplied):

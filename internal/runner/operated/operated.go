@@ -84,6 +84,19 @@ func (c Cluster) Fit(scenario scenarios.Scenario, seeds ...uint64) (scenarios.Sc
 	return scenario, nil
 }
 
+// FitWithoutFaults is like Fit for a scenario that has no faults, and runs without commands.
+func (c Cluster) FitWithoutFaults(scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	spec, err := c.Spec.Resolve()
+	if err != nil {
+		return scenario, err
+	}
+	fitted, err := fit.All(spec.Description, []scenarios.Scenario{scenario})
+	if err != nil {
+		return scenario, err
+	}
+	return fitted.Scenarios[0], nil
+}
+
 // Expecting returns a scenario as it must be fitted to the cluster. A registry promises less under faults, and a watch
 // expects faults. Package fit recognizes them only by the plan, so a watch gets a placeholder plan, which the caller
 // must remove again.

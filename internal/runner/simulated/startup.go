@@ -9,7 +9,7 @@ import (
 	"muster/sim"
 )
 
-// startup is the period after which all names on the nodes' strict disks are made durable. Many servers never sync the
+// startup is the period after which all names on the nodes' disks are made durable. Many servers never sync the
 // folders that they create at first. Real file systems keep these all the same, and their loss would hide other bugs.
 //
 // Some folders come only with the clients' first writes. So the period lasts for twice the load's warm-up, or until
@@ -24,7 +24,7 @@ const shortestStartup = 5 * time.Second
 
 func startupOf(d scenarios.Deployment) startup {
 	return startup{
-		pending:  d.Cluster.Disk == scenarios.StrictDisk && !d.Cluster.UnsyncedStart,
+		pending:  d.Cluster.Disk.Reorders() && !d.Cluster.UnsyncedStart,
 		earliest: d.Load.WarmUp, latest: max(2*d.Load.WarmUp, shortestStartup),
 	}
 }

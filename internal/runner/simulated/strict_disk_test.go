@@ -41,7 +41,7 @@ func TestScenarioChoosesTheDisk(t *testing.T) {
 	require.NotEqual(t, hashes[""], hashes[scenarios.StrictDisk])
 
 	scenario.Cluster.Disk = "zfs"
-	require.ErrorContains(t, scenario.Validate(), `disk must be ext4 or strict, got "zfs"`)
+	require.ErrorContains(t, scenario.Validate(), `disk must be ext4, common or strict, got "zfs"`)
 }
 
 // A folder that nobody syncs is durable once the cluster has started. Later ones are not.

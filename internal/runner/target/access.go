@@ -111,11 +111,7 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	if c.speaksNacos() {
 		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
-	var flags []string
-	if c.HasAdapter {
-		flags = append(flags, "--confined")
-	}
-	failures, err := c.runCheck(ctx, workload, protocol, log, flags...)
+	failures, err := c.runCheck(ctx, workload, protocol, log)
 	if err != nil || len(failures) == 0 {
 		return err
 	}
@@ -160,6 +156,9 @@ func (c Cluster) DeniesPersistent(ctx context.Context, workload string, log io.W
 		if f.Denied {
 			return "the login may not write without a lease, see docs/reference/live-clusters.md: " + f.Error, nil
 		}
+		if f.Fatal {
+			return "", fmt.Errorf("trying the adapter with a persistent instance: %s", f.Error)
+		}
 	}
 	return "", err
 }
@@ -192,6 +191,9 @@ func (c Cluster) command(ctx context.Context, workload string, flags ...string) 
 func (c Cluster) runCheck(
 	ctx context.Context, workload string, protocol model.Protocol, log io.Writer, flags ...string,
 ) ([]failure, error) {
+	if c.HasAdapter {
+		flags = append(flags, "--confined")
+	}
 	command := c.command(ctx, workload, append(flags, "--check", string(cmp.Or(protocol, model.HTTP)))...)
 	var stderr bytes.Buffer
 	command.Stderr = &stderr

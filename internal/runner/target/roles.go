@@ -27,6 +27,8 @@ type RoleReader struct {
 	node    int
 	command *exec.Cmd
 	stderr  bytes.Buffer
+	// redact hides the login in what the process prints.
+	redact func(string) string
 
 	// mutex guards the exchange with the process. failure, once set, is the result of every call.
 	mutex     sync.Mutex
@@ -37,7 +39,8 @@ type RoleReader struct {
 
 // NewRoleReader starts the program workload for the node with an index. The caller must close the reader.
 func (c Cluster) NewRoleReader(workload string, node int) (_ *RoleReader, err error) {
-	r := &RoleReader{node: node, command: c.command(context.Background(), workload, "--roles")}
+	r := &RoleReader{node: node, redact: c.Access.Redactor()}
+	r.command = c.command(context.Background(), workload, "--roles")
 	r.command.Stderr = &r.stderr
 	if r.questions, err = r.command.StdinPipe(); err != nil {
 		return nil, err
@@ -76,7 +79,7 @@ func (r *RoleReader) Read(timeout time.Duration) (registries.State, error) {
 		r.failure = fmt.Errorf("%w: it must return when its context ends", ErrAdapterFailed)
 	case err != nil:
 		r.Close()
-		printed := words.Truncated(string(bytes.TrimSpace(r.stderr.Bytes())), 500)
+		printed := words.Truncated(r.redact(string(bytes.TrimSpace(r.stderr.Bytes()))), 500)
 		r.failure = fmt.Errorf("%w: its process has ended: %s", ErrAdapterFailed, printed)
 	case answer.Error != "":
 		return registries.State{}, errors.New(answer.Error)

@@ -56,8 +56,15 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 		return nil, err
 	}
 	var all []scenarios.Scenario
+	var unvaried []string
+	firstLog := log
 	for _, s := range chosen {
-		if _, isFamily := s.Family(); isFamily {
+		_, isFamily := s.Family()
+		if s.IsImplied && (isFamily || fit.Skips(resolved.Description, s) != "") {
+			unvaried = append(unvaried, s.Name)
+			continue
+		}
+		if isFamily {
 			return nil, fmt.Errorf("--vary cannot change %s, which is a family of runs; name a scenario", s.Name)
 		}
 		if len(all) > 0 {
@@ -71,6 +78,14 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 		}
 		all = append(all, varied...)
 	}
+	if len(unvaried) == 0 {
+		return all, nil
+	}
+	leftOut := "--vary leaves out the families and what does not apply: " + strings.Join(unvaried, ", ")
+	if len(all) == 0 {
+		return nil, errors.New(leftOut + "; name a scenario")
+	}
+	fmt.Fprintln(firstLog, leftOut)
 	return all, nil
 }
 

@@ -30,7 +30,8 @@ func confined(ctx context.Context, config worker.Config, service model.Service, 
 	twin := service
 	twin.Namespace += "-twin"
 	write := func(call model.Call, s model.Service) error {
-		_, err := t.call(ctx, 0, model.Record{Call: call, Service: s, Ephemeral: true, Instance: &instance})
+		operation := model.Record{Call: call, Service: s, Ephemeral: instance.Ephemeral, Instance: &instance}
+		_, err := t.call(ctx, 0, operation)
 		return err
 	}
 	list := func(s model.Service) ([]model.Instance, error) {
@@ -59,7 +60,7 @@ func confined(ctx context.Context, config worker.Config, service model.Service, 
 	if err := has(service, 0, "before any write"); err != nil {
 		return err
 	}
-	defer write(model.Deregister, service) // if that fails, it expires
+	defer write(model.Deregister, service) // if that fails, so does the check, or the instance expires
 	if err := change(model.Register, service, &instance); err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func Inapplicable(d system.Description, scenario scenarios.Scenario) string {
 			return why
 		}
 	}
-	testsOnlyPushes := isCalm(&scenario) && scenario.Load.Subscribers > 0
+	testsOnlyPushes := scenario.IsBuiltIn() && !hasSteps(scenario) && scenario.Load.Subscribers > 0
 	if testsOnlyPushes && d.Design.NoWatch {
 		return "it tests only subscribers, and " + d.Server.Name + " promises no pushes"
 	}

@@ -43,7 +43,7 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 	s.Harsh = true
 	c := &s.Cluster
 	if c.Disk == "" && !d.Avoids(registries.StrictDisk) {
-		c.Disk = harshDisk(d)
+		c.Disk = harshDisk(d, s)
 	}
 	if c.UnevenLinks == 0 && len(c.Zones) == 0 && c.Nodes+c.Spares > 1 {
 		c.UnevenLinks = farLink
@@ -59,13 +59,17 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 	return withSmallestSizes(d, s)
 }
 
-// harshDisk returns the disk that guarantees the least, among those that a system is meant for. Most storage libraries,
-// such as hashicorp/raft's snapshot store, do not sync the folder of a new file, since no usual file system needs that.
-func harshDisk(d system.Description) scenarios.Disk {
-	if d.Server.Is(system.AnyRegistry) {
-		return scenarios.CommonDisk
+// harshDisk returns the disk that guarantees the least, among those that a system is meant for.
+func harshDisk(d system.Description, s scenarios.Scenario) scenarios.Disk {
+	switch {
+	case !d.Server.Is(system.AnyRegistry):
+		return scenarios.StrictDisk
+	case run.AnyHas(s.Plan.Kinds(), run.IgnoresSyncs):
+		// The other disks would garble what was synced, and a store without checksums, such as bbolt, then crashes.
+		return scenarios.Ext4Disk
 	}
-	return scenarios.StrictDisk
+	// Libraries such as hashicorp/raft do not sync the folder of a new file, since no usual file system needs that.
+	return scenarios.CommonDisk
 }
 
 // withRivals returns a load in which some rivals make their share of the operations.

@@ -110,7 +110,7 @@ func toTarget(d system.Description, scenario scenarios.Scenario) (scenarios.Scen
 	if !d.Can.ReadLinearizably {
 		scenario = WithLocalReads(scenario)
 	}
-	if d.Design.Terms && len(scenario.Expect) > 1 { // only the nodes' logs show each term's leader
+	if d.Design.Terms && scenario.ExpectsAsBuiltIn() { // only the nodes' logs show each term's leader
 		scenario.Expect = scenario.Expect.Without(verdict.OneLeader)
 	}
 	described := scenario.Cluster

@@ -56,4 +56,6 @@ func TestScenariosNeedWhatTheyTest(t *testing.T) {
 	require.Contains(t, Skips(d, snapshots), "a range with compacts: true")
 	require.Contains(t, Skips(d, pushes), "promises no pushes")
 	require.Empty(t, Skips(d, found(t, "whole-registry")))
+	pushes.File = "mine.yaml"
+	require.Empty(t, Skips(d, pushes), "every file has subscribers by default")
 }

@@ -43,13 +43,14 @@ func All(d system.Description, chosen []scenarios.Scenario) (Selection, error) {
 	}
 	for _, scenario := range chosen {
 		_, isFamily := scenario.Family()
-		isRefused := isFamily || d.Server.Is(system.KindFile) && scenario.IsBuiltIn()
+		// A system file says all that its registry has. With a released one, a scenario that is named is tried.
+		isRuledOutByFile := d.Server.Is(system.KindFile) && scenario.IsBuiltIn() && !isFamily
 		switch why := Skips(released, scenario); {
 		case why == "":
-		case wholeCatalog, scenario.IsImplied, isRefused && !isFamily && len(chosen) > 1:
+		case wholeCatalog, scenario.IsImplied, isRuledOutByFile:
 			all.NotRun = append(all.NotRun, run.Omission{Kind: run.NotRun, What: scenario.Name, Why: why})
 			continue
-		case isRefused:
+		case isFamily:
 			return all, &NotApplicableError{scenario.Name, d.Server.Name, why}
 		}
 		fitted, omitted, err := Adapt(d, scenario)

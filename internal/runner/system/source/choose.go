@@ -19,8 +19,8 @@ import (
 const Except = "except"
 
 // FindScenarios returns the scenarios that names of scenarios, groups, files and folders select, without duplicates.
-// Those after [Except] are left out; if nothing precedes it, they are left out of the system's whole catalog. It returns
-// none for no names.
+// Those after [Except] are left out; if nothing precedes it, they are left out of the system's whole catalog. It
+// returns none for no names.
 func (s Spec) FindScenarios(names []string) ([]scenarios.Scenario, error) {
 	at := slices.Index(names, Except)
 	if at < 0 {

@@ -115,7 +115,7 @@ log: {leader: 'leads in (?P<term>\d+)', follower: follows}`, false)
 	}, facts.Tolerances)
 	require.Equal(t, registries.Promises{
 		Leads: true, Terms: true, Agrees: true, NoWatch: true, Lease: 90 * time.Second, Renewal: 30 * time.Second,
-		Slack: 48 * time.Second, Converges: 2 * time.Minute, Sync: 5 * time.Second,
+		Slack: 48 * time.Second, Converges: 2 * time.Minute, Sync: 5 * time.Second, RefusesEmptyMembers: true,
 	}, facts.Promises)
 	for line, want := range map[string]registries.State{"it leads in 7": {Leads: true, Term: 7}, "it follows": {}} {
 		state, ok := facts.ParseLog(line)

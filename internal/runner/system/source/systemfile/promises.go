@@ -132,6 +132,9 @@ func (f *File) checkPromises(d *document.Document) {
 	case p.Lease > 0 && p.Sync >= p.Lease:
 		d.Errorf("promises.sync", "must be shorter than the lease of %v, got %v", p.Lease, p.Sync)
 	}
+	if p.Rejoins && !p.Leader {
+		d.Errorf("promises.rejoins", "needs leader: true; without a leader, nodes must always rejoin")
+	}
 	if p.Linearizable && !p.Persistent {
 		d.Errorf("promises.linearizable", "needs persistent: true, because it is judged on persistent instances")
 	}
