@@ -12,6 +12,9 @@ import (
 // pairObserveInterval is long, because the observers' lists would otherwise be most of the cost of a run.
 const pairObserveInterval = 4 * time.Second
 
+// soon is how long after the start of a fault something changes that the fault is to hold up.
+const soon = 100 * time.Millisecond
+
 // aroundFaults returns a scenario with some rounds of faults, light clients of both protocols, writes around each
 // fault, and an end that uses what is older than all faults.
 func aroundFaults(rounds []Plan, timing Timing) Scenario {
@@ -37,8 +40,11 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop, Lulls: lullsBetween(plan),
 			Scripted: scripts, Silences: []model.Silence{silence},
-			Servers: 3, Outages: []model.Outage{{Server: 1, From: stable}, {Server: 2, From: stable, For: outage}},
-			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: 2 * time.Second, CanaryAt: stop},
+			Servers: 4, Outages: []model.Outage{
+				{Server: 3, From: rounds[0].lastTime() + soon}, // when all faults of the first round have begun
+				{Server: 1, From: stable}, {Server: 2, From: stable, For: outage},
+			},
+			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: rivalPace(rounds), CanaryAt: stop},
 		},
 		Plan:   plan,
 		Lasts:  max(stop+bounds.Sync, expired+bounds.Detect+pairWatch) + pairWatch,
@@ -47,6 +53,17 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	}
 	s.Cluster.StartWithin = s.defaultStartWithin()
 	return s
+}
+
+// rivalPace returns the time between two writes of a rival. A node behind a cut that rejects answers at once, and is
+// back at once, so only frequent calls meet it just after the cut and just after the heal. A long fault cannot afford
+// them.
+func rivalPace(rounds []Plan) time.Duration {
+	rejects := slices.ContainsFunc(slices.Concat(rounds...), func(s Step) bool { return s.Fault.Rejects })
+	if isPair := len(rounds) > 1; isPair && rejects {
+		return 250 * time.Millisecond
+	}
+	return 2 * time.Second
 }
 
 // withHabits gives the clients some of the habits that add no calls. Each bit of turn decides about one.
@@ -141,7 +158,7 @@ func youngClients(stable time.Duration) []model.Scripted {
 // oppositeWriters returns a client for each node and each other owner. It registers just after each fault has begun,
 // and deregisters while that request may still be held up. Further clients make one write in each round, which stays.
 func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted) {
-	const soon, later = 100 * time.Millisecond, 2 * time.Second
+	const later = 2 * time.Second
 	var brief []model.Action
 	lasting := []model.Action{registers}
 	for i, round := range rounds {
