@@ -14,7 +14,7 @@
 //     as it was before; a rename is undone or kept whole, never half.
 //   - In mode [Ext4], any Sync also makes all earlier creations, renames and removals durable, as a commit of ext4's
 //     journal does. In mode [Strict] a name needs a sync of the directory that lists it, as fsync(2) says. In mode
-//     [Common] a sync of the file will also do.
+//     [Common] a sync of a new file will also do, but not for a later rename.
 //   - A write with O_SYNC (SyncRange) makes its own pages and the file's size durable, and no other pages.
 //   - Sync of one file writes no other file's content.
 //   - Data that a failed Sync did not write is lost at the next crash. As on Linux, its pages stay readable but are

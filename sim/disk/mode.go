@@ -17,8 +17,8 @@ const (
 	// Strict makes a name durable only by a sync of its directory. Its syncs take 1 to 4 ms, unless Faults set a time,
 	// so that other goroutines write, and crashes happen, during a sync.
 	Strict
-	// Common is like Strict, but a sync also makes the file's own path durable. It guarantees what ext4, XFS and btrfs
-	// have in common.
+	// Common is like Strict, but the sync of a new file also makes its path durable. Programs commonly rely on that,
+	// and ext4, XFS and btrfs all provide it.
 	Common
 )
 

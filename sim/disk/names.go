@@ -69,7 +69,7 @@ func (d *Disk) syncNamesOf(s namespace, n *node) {
 		return
 	}
 	if d.mode == Common {
-		d.syncPath(s, n)
+		d.syncCreations(s, n)
 	}
 	if !n.directory {
 		return
@@ -113,6 +113,19 @@ func (d *Disk) syncPath(s namespace, n *node) {
 		d.syncPath(s, d.nodes[at.parent])
 	}
 	d.syncOwnNames(s, n)
+}
+
+// syncCreations makes durable the names of a node and its ancestors that have no durable name yet.
+func (d *Disk) syncCreations(s namespace, n *node) {
+	if n.number == Root {
+		return
+	}
+	for _, at := range s.of(n).places {
+		d.syncCreations(s, d.nodes[at.parent])
+	}
+	if len(n.durable) == 0 {
+		d.syncOwnNames(s, n)
+	}
 }
 
 // syncOwnNames makes a node's names durable, with the removal of its old ones.

@@ -296,21 +296,24 @@ func TestAVolumeIsDurableOnceItIsCreated(t *testing.T) {
 	}
 }
 
-func TestOnACommonDiskASyncCoversTheFilesOwnPath(t *testing.T) {
+func TestOnACommonDiskASyncCoversACreationButNoRename(t *testing.T) {
 	for _, takesTime := range []bool{false, true} {
 		m := machine{disk.New(disk.Options{Mode: disk.Common}), t}
 		m.durable("state", "old")
 		m.mkdir("data")
 		log := m.write("data/log", "x")
 		m.write("data/other", "y")
-		m.write("state.tmp", "new")
+		state := m.write("state.tmp", "new")
+		m.sync(state)
 		m.rename("state.tmp", "state")
-		if takesTime {
-			m.begin(log)()
-		} else {
-			m.sync(log)
+		for _, file := range []disk.Inode{log, state} {
+			if takesTime {
+				m.begin(file)()
+			} else {
+				m.sync(file)
+			}
 		}
 		m.crash()
-		require.Equal(t, []string{"state=old", "data/", "data/log=x"}, tree(t, m.Disk))
+		require.ElementsMatch(t, []string{"state=old", "state.tmp=new", "data/", "data/log=x"}, tree(t, m.Disk))
 	}
 }

@@ -61,7 +61,7 @@ const disksNote = "\n" +
 	"| an unsynced file that is renamed over another | is written first | may be empty |\n" +
 	"| unsynced writes | are lost | may survive in part and out of order |\n" +
 	"| a sync takes | no time | 1 to 4 ms |\n\n" +
-	"`common` is like `strict`, but a sync also makes the file's own path durable, as on ext4, XFS and btrfs.\n" +
+	"`common` is like `strict`, but the sync of a new file makes its path durable, as on ext4, XFS and btrfs.\n" +
 	"In a scenario, these two sync all names once, unless `cluster.unsynced_start` is set. That happens at\n" +
 	"twice the load's `warm_up` (at least 5 s), or at the first fault after the warm-up if that is earlier.\n\n" +
 	"A scenario sets the mode in `cluster.disk`. Go tests, stores and `muster explore` use `strict` for even\n" +
