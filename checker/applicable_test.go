@@ -35,7 +35,7 @@ func TestAFaultThatCannotTouchASystemMakesABuiltInScenarioInapplicable(t *testin
 		"real processes":     func(s *sketch) { on("live", s) },
 		"a cut":              func(s *sketch) { s.in.Plan.Injections[0].Kind = run.KindIsolate },
 		"a skipped fault":    func(s *sketch) { skippedFor(s, "there is no leader") },
-		"a surveyed call":    func(s *sketch) { under(`{"plan": [{"fault": {"call": "sync in Append@3fa2c1d0"}}]}`, s) },
+		"a surveyed call":    func(s *sketch) { under(`{"plan": [{"fault": {"call": "sync in Add@3fa2c1d0"}}]}`, s) },
 		"too few calls":      func(s *sketch) { s.in.Bounds.MinOperations = 1000 },
 		"a missed condition": func(s *sketch) { s.sometimes(history.MemberDown) },
 		"a violation":        func(s *sketch) { s.lists("c2", 6, 6.1) },

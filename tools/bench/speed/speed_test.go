@@ -14,8 +14,7 @@ import (
 	"muster/sim/machine"
 )
 
-// BenchmarkSpeed measures the table of docs/measurements.md. It leaves out the worlds without optimizations, which take
-// minutes to compile.
+// BenchmarkSpeed measures how fast worlds run. It leaves out unoptimized ones, which take minutes to compile.
 func BenchmarkSpeed(b *testing.B) {
 	speed(b, "raft100", func(b *testing.B) func() float64 {
 		return rateOf(b, raftMembers(b, fast, "10ms"), 10*time.Second)
