@@ -161,7 +161,8 @@ func namespaceClients(at, end time.Duration) []model.Scripted {
 // tornRepeatedly returns a plan in which a node loses power several times. Its disk is slow meanwhile, so that entries
 // pile up.
 func tornRepeatedly(node Role, from time.Duration, times int) Plan {
-	const every = 2500 * time.Millisecond // a torn crash waits up to 2 s for a write
+	// A torn crash waits up to 2 s for a write. The node writes only after the leader's last call has timed out.
+	const every = 5 * time.Second
 	plan := Plan{At(from, SlowDisk(node, 100*time.Millisecond))}
 	for range times {
 		plan = append(plan, Around(from+every/2, every/5, TornCrash(node)), At(from+every, Restart(Victims)))

@@ -215,7 +215,7 @@ func TestFaultsThatReachRareChangedCodeAreTriedMore(t *testing.T) {
 
 func TestANamedFamilyIsComparedOnlyByAllItsTrials(t *testing.T) {
 	s := stage(t)
-	s.arguments = []string{"every-place"}
+	s.arguments, s.namesCases = []string{"every-place"}, true
 	s.trials = asCases(at(run.KindFailCall, "sync", ""), at(run.KindFailCall, "write", ""))
 	for _, c := range s.trials {
 		c.named = true
