@@ -34,7 +34,7 @@ func TestFindSuggests(t *testing.T) {
 		"leder-isolated": "did you mean leader-isolated?",
 		"clam":           "did you mean calm",
 		"clock":          "did you mean clocks?",
-		"clock-sk":       "did you mean clock-skew?",
+		"clock-sk":       "did you mean clock-skew or clocks?",
 		"leader":         "did you mean leader-isolated, leader-killed, flapping-leader, far-leader, starved-leader or",
 		"xyzzy":          "`muster scenarios` lists",
 		"":               "`muster scenarios` lists",
