@@ -54,7 +54,7 @@ func (s *System) Supported(
 		refusals = append(refusals, fmt.Errorf("%s %w %s, which these scenarios need: %s",
 			s.Server.ID, ErrUnknownFlag, flag, strings.Join(needing[flag], ", ")))
 	}
-	if len(able) == 0 {
+	if len(able) == 0 && len(refusals) > 0 {
 		return nil, notRun, fmt.Errorf("%w\n%s", errors.Join(refusals...), system.OtherServerAdvice)
 	}
 	for _, refusal := range refusals {
