@@ -7,12 +7,6 @@ import "unsafe"
 // _NSIG is one more than the highest signal that the simulator sends.
 const _NSIG = 32
 
-// lock2 only counts locks, because the runtime checks that count. It needs no mutual exclusion: there is one thread, no
-// preemption, and nothing blocks while it holds a lock. It is small enough to be inlined.
-func lock2(l *mutex) { getg().m.locks += mutexMLocksDelta }
-
-func unlock2(l *mutex) { getg().m.locks -= mutexMLocksDelta }
-
 // The key of a note is one of these, or the g that waits for it.
 const (
 	noteCleared = 0

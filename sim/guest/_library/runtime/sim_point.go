@@ -12,7 +12,7 @@ import (
 // goroutine spins. The simulator decides (sim/machine/preempt.go and spin.go). This file finds the call site, and
 // filters out most points without leaving the program.
 //
-//graft:begin machinePoll chansend1 chanrecv1 chanrecv2 closechan chanlen selectgo selectnbsend selectnbrecv
+//graft:begin machinePoll chansend1 chanrecv1 chanrecv2 closechan chanlen selectnbsend selectnbrecv
 //graft:begin machinePoll reflect_chansend reflect_chanrecv reflect_rselect newproc Gosched
 //graft:begin machinePoll GC ReadMemStats NumGoroutine runtime_debug_freeOSMemory
 

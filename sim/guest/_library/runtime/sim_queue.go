@@ -81,11 +81,3 @@ func machineMerge(a, b guintptr) (merged guintptr) {
 	*link = a | b
 	return merged
 }
-
-//graft:begin machineUntrack(gp) casgstatus
-
-// machineUntrack keeps the scheduler from timing a goroutine for its statistics. It does that at every eighth change of
-// status, which includes those for collections, and in a test binary each clock read takes time.
-//
-//go:nosplit
-func machineUntrack(gp *g) { gp.tracking, gp.trackingSeq = false, 1 }

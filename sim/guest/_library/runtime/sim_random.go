@@ -2,7 +2,7 @@
 
 package runtime
 
-import "unsafe"
+import _ "unsafe" // for go:linkname
 
 // Go takes all its random numbers from one stream, including those for the seeds of maps, for caches and for sampling
 // allocations. So one more allocation would change every later choice. Here that stream decides nothing that a program
@@ -70,6 +70,7 @@ const (
 	subjectGoroutine
 	subjectTrie
 	subjectLine
+	subjectRepeatedCase
 )
 
 // machineStream counts the numbers that a package has taken.
@@ -111,41 +112,6 @@ func legacy_fastrand64() uint64 { return programRand() }
 //
 //go:nosplit
 func machineBelow(random uint64, n uint32) uint32 { return uint32(random >> 32 * uint64(n) >> 32) }
-
-// This follows the preemption point of sim_point.go, at which other goroutines may run their selects.
-//
-//graft:begin machineSelect(cas0,nsends+nrecvs) selectgo
-
-// machineSelecting is the choice of the select that is being set up. It calls cheaprandn once for each of its channels.
-var machineSelecting struct {
-	random uint64
-	left   int
-}
-
-// machineSelect draws the order in which a select tries its cases. The subject is the types of its channels, which stay
-// the same if the select moves to another function.
-func machineSelect(first *scase, count int) {
-	subject, channels := uint64(subjectSelect), 0
-	for _, c := range unsafe.Slice(first, count) {
-		if c.c != nil {
-			subject += uint64(c.c.elemtype.Hash)
-			channels++
-		}
-	}
-	machineSelecting.random, machineSelecting.left = machineDraw(subject), channels
-}
-
-// cheaprandn is also called while a stack grows, which may happen during a select, but on the system stack.
-//
-//go:linkname cheaprandn
-//go:nosplit
-func cheaprandn(n uint32) uint32 {
-	if gp := getg(); machineSelecting.left > 0 && gp != gp.m.g0 {
-		machineSelecting.left--
-		return machineBelow(machineMix(machineSelecting.random, uint64(n)), n)
-	}
-	return machineBelow(uint64(cheaprand())<<32, n)
-}
 
 //graft:begin machineOrderFakeTimer(t) timers.addHeap
 
