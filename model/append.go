@@ -52,6 +52,13 @@ func (r Record) AppendJSON(to []byte) ([]byte, error) {
 			return to, err
 		}
 	}
+	if len(r.Unchanged) > 0 {
+		before := `,"unchanged":[`
+		for _, service := range r.Unchanged {
+			to, before = appendString(append(to, before...), service.String()), ","
+		}
+		to = append(to, ']')
+	}
 	if r.Filter != (Filter{}) {
 		if to, err = appendPlain(to, "filter", r.Filter); err != nil {
 			return to, err

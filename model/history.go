@@ -235,6 +235,9 @@ type Record struct {
 	// Skipped are the entries of that answer which the client left out of Instances: unhealthy ones, and older entries
 	// of a listed instance. Figures count them, but no property judges them.
 	Skipped []Instance `json:"skipped,omitempty"`
+	// Unchanged are the other services that the node listed, when it answered an Observe, as it had in its last answer
+	// to this client. Each stands for a poll with that answer.
+	Unchanged []Service `json:"unchanged,omitempty"`
 	// Filter is the argument of Select, present at Invoke, and of Subscribed.
 	Filter Filter `json:"filter,omitzero"`
 	// Settings is the argument of CreateService and UpdateService, and the result of DescribeService.

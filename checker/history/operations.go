@@ -16,11 +16,28 @@ func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
 		return o.Invoked.Ephemeral != ephemeral
 	})
 	r := facts.Record{Views: make([]*facts.View, 0, len(selected))}
+	type poll struct {
+		client  string
+		service model.Service
+	}
+	lastPolls := map[poll]*facts.View{}
 	for _, o := range selected {
 		switch o.Invoked.Call {
 		case model.Query, model.Observe:
-			if o.Completed.Phase == model.OK {
-				r.Views = append(r.Views, new(ViewOf(o)))
+			if o.Completed.Phase != model.OK {
+				continue
+			}
+			v := new(ViewOf(o))
+			r.Views = append(r.Views, v)
+			if v.Call == model.Observe {
+				lastPolls[poll{v.Client, v.Service}] = v
+			}
+			for _, service := range o.Completed.Unchanged {
+				if last := lastPolls[poll{v.Client, service}]; last != nil {
+					again := *last
+					again.Op, again.Asked, again.Answered = v.Op, v.Asked, v.Answered
+					r.Views = append(r.Views, &again)
+				}
 			}
 		case model.Select:
 			if o.Completed.Phase == model.OK {

@@ -103,6 +103,12 @@ func (p *parser) record(line []byte) (r model.Record, ok bool) {
 	if p.skip(`,"skipped":[`) {
 		r.Skipped = p.instances()
 	}
+	if p.skip(`,"unchanged":[`) {
+		for more := true; more; more = p.skip(`,`) {
+			r.Unchanged = append(r.Unchanged, p.service())
+		}
+		p.expect(`]`)
+	}
 	if p.skip(`,"filter":{`) {
 		r.Filter = p.filter()
 	}

@@ -7,6 +7,7 @@ import (
 
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
+	"muster/nodes/client"
 )
 
 // observer polls all services at one node, so that checkers can follow that node's view.
@@ -20,6 +21,9 @@ type observer struct {
 	// listsCalls is set once those are among its own. rounds counts the rounds so far.
 	listsCalls bool
 	rounds     int
+	// hasDigests is cleared once the node is known to have none. digests holds that of each last answer.
+	hasDigests bool
+	digests    map[listOf]uint64
 }
 
 // idleRounds is the number of rounds in which an observer lists an idle service of the roll calls once.
@@ -34,7 +38,7 @@ func (r *roster) joinObservers(ephemeral, persistent []model.Service, calls *rol
 		turn := r.Load.ObserveInterval * time.Duration(w.Preferred) / time.Duration(len(w.Nodes))
 		return &observer{
 			Worker: w, ephemeral: ephemeral, persistent: persistent, load: r.Load, first: r.Load.WarmUp + turn,
-			calls: calls,
+			calls: calls, hasDigests: w.Driven == nil && !w.OnlyGRPC(), digests: map[listOf]uint64{},
 		}, nil
 	})
 }
@@ -54,22 +58,37 @@ func (o *observer) observe(ctx context.Context) {
 		o.listsCalls = true
 	}
 	o.rounds++
-	for _, kind := range []struct {
-		ephemeral bool
-		services  []model.Service
-	}{{true, o.ephemeral}, {false, o.persistent}} {
-		for _, service := range kind.services {
-			if o.listsCalls && o.rounds%idleRounds != 0 && o.calls.isIdle(service) {
-				continue
-			}
-			answer := o.Ask(ctx, o.Preferred, model.Record{
-				Call: model.Observe, Service: service, Ephemeral: kind.ephemeral,
-			})
-			if ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0 {
-				return
-			}
+	if o.observeKind(ctx, o.ephemeral, true) {
+		o.observeKind(ctx, o.persistent, false)
+	}
+}
+
+// observeKind lists those of some services that are due, and reports whether the node has answered.
+func (o *observer) observeKind(ctx context.Context, services []model.Service, ephemeral bool) bool {
+	due := services
+	if o.listsCalls && o.rounds%idleRounds != 0 {
+		due = slices.DeleteFunc(slices.Clone(due), o.calls.isIdle)
+	}
+	if o.hasDigests && len(services) > fewServices && len(due) > 0 {
+		return o.observeByDigests(ctx, due, ephemeral)
+	}
+	return o.observeEach(ctx, due, ephemeral)
+}
+
+// observeEach polls services one by one, and reports whether the node has answered.
+func (o *observer) observeEach(ctx context.Context, due []model.Service, ephemeral bool) bool {
+	for _, service := range due {
+		answer := o.Ask(ctx, o.Preferred, model.Record{Call: model.Observe, Service: service, Ephemeral: ephemeral})
+		if isSilent(ctx, answer) {
+			return false
 		}
 	}
+	return true
+}
+
+// isSilent reports whether a poll got no answer at all.
+func isSilent(ctx context.Context, answer client.Answer) bool {
+	return ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0
 }
 
 // periodic is a client that does one thing at an interval, from a time after the start on.
