@@ -7,7 +7,6 @@ import (
 
 	"muster/model"
 	"muster/nodes/auth"
-	"muster/nodes/registry"
 )
 
 // maxDigests limits the work for one request.
@@ -21,7 +20,6 @@ func (s *Server) addDigests(r *request) {
 		return
 	}
 	var digests []string
-	var list []model.Instance
 	for escaped := range strings.FieldsSeq(asked) {
 		name, _ := url.QueryUnescape(escaped) // empty, and so no service, after an error
 		service, err := model.ParseService(name)
@@ -31,15 +29,7 @@ func (s *Server) addDigests(r *request) {
 			break
 		}
 		state := s.options.Registry
-		hosts, _ := state.View(service).Select(registry.Selection{}, state.ServiceMetadata(service))
-		list = list[:0]
-		for _, h := range hosts {
-			list = append(list, model.Instance{
-				IP: h.IP, Port: h.Port, Cluster: h.Cluster, Weight: h.Weight, Healthy: h.Healthy, Enabled: h.Enabled,
-				Ephemeral: h.Ephemeral, Metadata: h.Metadata,
-			})
-		}
-		digests = append(digests, strconv.FormatUint(model.Digest(list), 16))
+		digests = append(digests, strconv.FormatUint(state.View(service).Digest(state.ServiceMetadata(service)), 16))
 	}
 	r.answered.Set(model.DigestsHeader, strings.Join(digests, " "))
 }

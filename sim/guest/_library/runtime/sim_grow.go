@@ -25,3 +25,24 @@ func gcComputeStartingStackSize() {
 		startingStackSize, debug.gcshrinkstackoff = max(startingStackSize, largeStack), 1
 	}
 }
+
+// gfput lets the last goroutines that have ended keep their stacks, whatever the size with which others start. So even
+// among many goroutines, one that handles a request usually gets the stack that the last request has grown.
+//
+//graft:keep gfputOriginal
+func gfput(pp *p, gp *g) {
+	const maxKept = 64
+	if pp.gFree.size < maxKept && gp.stack.hi-gp.stack.lo <= largeStack {
+		pp.gFree.push(gp)
+	} else {
+		gfputOriginal(pp, gp)
+	}
+}
+
+//graft:keep gfgetOriginal
+func gfget(pp *p) *g {
+	if pp.gFree.empty() || pp.gFree.head.ptr().stack.lo == 0 {
+		return gfgetOriginal(pp)
+	}
+	return pp.gFree.pop()
+}
