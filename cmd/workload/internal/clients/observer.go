@@ -69,7 +69,7 @@ func (o *observer) observeKind(ctx context.Context, services []model.Service, ep
 	if o.listsCalls && o.rounds%idleRounds != 0 {
 		due = slices.DeleteFunc(slices.Clone(due), o.calls.isIdle)
 	}
-	if o.hasDigests && len(services) > fewServices && len(due) > 0 {
+	if o.hasDigests && len(due) > 0 {
 		return o.observeByDigests(ctx, due, ephemeral)
 	}
 	return o.observeEach(ctx, due, ephemeral)

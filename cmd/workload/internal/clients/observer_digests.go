@@ -8,15 +8,11 @@ import (
 	"muster/nodes/client"
 )
 
-// Among many services, nearly all lists repeat those of the round before. So a poll also asks for the digests of the
-// next hundred lists or so, and only those that differ from the last answer are polled. Every list is still seen in
-// every round.
+// Most lists repeat those of the round before. So a poll also asks for the digests of the next hundred lists or so, and
+// only those that differ from the last answer are polled. Every list is still seen in every round.
 //
 //	poll of a, with the digests of b c d e    the history has a's list, and that b, d and e are unchanged
 //	poll of c                                 the history has c's list
-
-// fewServices is the most services of a kind that an observer polls one by one.
-const fewServices = 20
 
 // observeByDigests is like observeEach, for a node that may have digests.
 func (o *observer) observeByDigests(ctx context.Context, due []model.Service, ephemeral bool) bool {
