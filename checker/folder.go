@@ -205,45 +205,57 @@ func readLogs(folder run.Folder, r run.Run) (logs map[string][]run.LogLine, err 
 }
 
 // JudgeFolder judges a run by the bounds, tolerances and expectations in its folder, and writes verdicts.json and
-// figures.json there. It can be repeated at any time. If ctx ends first, it writes nothing.
+// figures.json there. It can be repeated at any time. If ctx ends first, it returns at once and writes nothing.
 func JudgeFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, measure.Figures, error) {
-	in, expected, err := readInput(folder, folder.Intact, records.ReadShared)
-	if err != nil {
-		return nil, measure.Figures{}, fmt.Errorf("judging %s: %w", folder, err)
-	}
-	return judgeAndWrite(ctx, in, expected)
+	j, _, err := ReadAndJudge(ctx, folder, false)
+	return j.Verdicts, j.Figures, err
 }
 
-// JudgeNewFolder is like JudgeFolder for a run that the caller has just written, and so does not verify its checksums.
-// It returns what it has read instead of the figures. The caller must not change that.
-func JudgeNewFolder(ctx context.Context, folder run.Folder) ([]verdict.Verdict, Input, error) {
-	in, expected, err := readInput(folder, func(run.Run) error { return nil }, records.ReadShared)
-	if err != nil {
-		return nil, in, fmt.Errorf("judging %s: %w", folder, err)
+// ReadAndJudge is like JudgeFolder, and also returns what it has read. The caller must not change that. isNew says that
+// the caller has just written the run, so that its checksums need not be verified.
+func ReadAndJudge(ctx context.Context, folder run.Folder, isNew bool) (Judged, Input, error) {
+	intact := folder.Intact
+	if isNew {
+		intact = func(run.Run) error { return nil }
 	}
-	verdicts, _, err := judgeAndWrite(ctx, in, expected)
-	return verdicts, in, err
+	var in Input
+	j, err := Interruptibly(ctx, func() (_ Judged, err error) {
+		var expected map[verdict.Property]verdict.Outcome
+		if in, expected, err = readInput(folder, intact, records.ReadShared); err != nil {
+			return Judged{}, err
+		}
+		return derive(ctx, in, expected), nil
+	})
+	switch {
+	case ctx.Err() != nil:
+		return Judged{}, Input{}, fmt.Errorf("judging %s was interrupted: %w", folder, ctx.Err())
+	case err != nil:
+		return Judged{}, Input{}, fmt.Errorf("judging %s: %w", folder, err)
+	}
+	if err := WriteVerdicts(folder, j.Verdicts); err != nil {
+		return Judged{}, Input{}, err
+	}
+	return j, in, WriteFigures(folder, j.Figures)
 }
 
-// judgeAndWrite judges an input, and writes the verdicts and figures into its folder. If ctx ends first, it returns at
-// once and writes nothing.
-func judgeAndWrite(
-	ctx context.Context, in Input, expected map[verdict.Property]verdict.Outcome,
-) ([]verdict.Verdict, measure.Figures, error) {
-	derived := make(chan Judged, 1)
-	go func() { derived <- derive(ctx, in, expected) }() // most checkers do not watch ctx
-	var j Judged
+// Interruptibly returns the result of a long computation, or the error of ctx as soon as that ends. The computation may
+// then continue in the background, so it must not write files.
+func Interruptibly[T any](ctx context.Context, compute func() (T, error)) (none T, _ error) {
+	var result T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = compute()
+		done <- err
+	}()
 	select {
-	case j = <-derived:
+	case err := <-done:
+		if ctx.Err() == nil { // otherwise the parts that watch ctx were cut short
+			return result, err
+		}
 	case <-ctx.Done():
 	}
-	if ctx.Err() != nil { // a search that was cut short has left its property undecided
-		return nil, measure.Figures{}, fmt.Errorf("judging %s was interrupted: %w", in.Folder, ctx.Err())
-	}
-	if err := WriteVerdicts(in.Folder, j.Verdicts); err != nil {
-		return nil, measure.Figures{}, err
-	}
-	return j.Verdicts, j.Figures, WriteFigures(in.Folder, j.Figures)
+	return none, ctx.Err()
 }
 
 // derive judges and measures a run.

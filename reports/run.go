@@ -19,9 +19,9 @@ import (
 )
 
 // WriteRun writes report.html and plots/*.svg into a run folder. The page names missing optional files. It fails if the
-// folder is damaged.
+// folder is damaged. If ctx ends while it reads or draws, it returns at once and writes nothing.
 func WriteRun(ctx context.Context, folder run.Folder) error {
-	s, err := readShownRun(ctx, folder)
+	s, err := checker.Interruptibly(ctx, func() (*shownRun, error) { return readShownRun(ctx, folder) })
 	if err != nil {
 		return err
 	}
@@ -46,16 +46,16 @@ func (s *shownRun) write(ctx context.Context) error {
 	if s.isPassedFamily() {
 		return s.writeFamily()
 	}
-	shown, err := s.page()
+	shown, err := checker.Interruptibly(ctx, s.page)
+	if err != nil {
+		return err
+	}
+	text, err := checker.Interruptibly(ctx, func() ([]byte, error) { return s.render(ctx, shown) })
 	if err != nil {
 		return err
 	}
 	pictures := append([]shownPicture{{Picture: shown.Overviews[0].Picture}}, shown.Pictures...)
 	if err := writePictures(ctx, s.Folder, pictures); err != nil {
-		return err
-	}
-	text, err := s.render(ctx, shown)
-	if err != nil {
 		return err
 	}
 	if err := s.Folder.WriteFile(run.ReportFile, text); err != nil {

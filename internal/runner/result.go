@@ -25,11 +25,13 @@ type Result struct {
 	Verdicts []verdict.Verdict
 	// Tally is set for a family. The other fields are then those of the trial in its folder.
 	Tally *run.Tally
-	// Input is what the checkers read. Only Runner.Done gets it, because it takes as much memory as the history.
+	// Input is what the checkers read. A Runner passes it only to Done, because it is as large as the history.
 	Input *checker.Input
 	// Err is a failure of muster or the host, or the difference that Runner.Verify found. A run that ended early
 	// because of the system or the scenario has none.
 	Err error
+	// isAwaited is set if an interruption does not limit the time for judging and reporting.
+	isAwaited bool
 }
 
 // ExitCode returns the exit code for this result alone.
@@ -48,51 +50,45 @@ func (r Result) Verdict(property verdict.Property) (verdict.Verdict, bool) {
 }
 
 // Judge judges the run in a job's folder, and writes the verdicts and figures there. ended is the error with which the
-// run ended. A complete run is judged even if ctx has ended since, unless that takes longer than judgingGrace.
+// run ended. A complete run is judged even if ctx has ended since; see WithGrace.
 func Judge(ctx context.Context, j scenarios.Job, ended error) Result {
-	result, judgeable := read(ctx, j, ended)
-	if judgeable {
-		ctx, cancel := withGrace(ctx)
-		defer cancel()
-		var err error
-		result.Verdicts, _, err = checker.JudgeFolder(ctx, j.Folder)
-		result.Judged, result.Err = err == nil, errors.Join(result.Err, err)
-	}
-	return result
+	return judge(ctx, j, ended, false)
 }
 
-// judgingGrace is how long judging may continue after an interruption. That is enough for all but very large runs.
-const judgingGrace = 3 * time.Second
-
-// withGrace returns a context that ends judgingGrace after ctx.
-func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
-	graced, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() { time.AfterFunc(judgingGrace, cancel) })
-	return graced, func() {
-		stop()
-		cancel()
-	}
-}
-
-// judgeNew is like Judge for a run that has just ended. It sets Result.Input if the run is judged.
-func judgeNew(ctx context.Context, j scenarios.Job, ended error) Result {
+// judge is like Judge. isNew says that the run has just ended.
+func judge(ctx context.Context, j scenarios.Job, ended error, isNew bool) Result {
 	result, judgeable := read(ctx, j, ended)
 	if !judgeable {
 		return result
 	}
-	if result.Run.Stage == scenarios.StageLive { // Ctrl-C is a usual way to end a long one
-		ctx = context.WithoutCancel(ctx)
-	}
-	ctx, cancel := withGrace(ctx)
+	result.isAwaited = isNew && result.Run.Stage == scenarios.StageLive // Ctrl-C is a usual way to end a long one
+	ctx, cancel := result.WithGrace(ctx)
 	defer cancel()
-	verdicts, in, err := checker.JudgeNewFolder(ctx, j.Folder)
-	result.Verdicts = verdicts
+	judged, in, err := checker.ReadAndJudge(ctx, j.Folder, isNew)
+	result.Verdicts = judged.Verdicts
 	result.Judged = err == nil
 	result.Err = errors.Join(result.Err, err)
 	if result.Judged {
 		result.Input = &in
 	}
 	return result
+}
+
+// grace is how long judging or reporting may continue after an interruption. That is enough for all but large runs.
+const grace = 3 * time.Second
+
+// WithGrace returns the context for judging or reporting the run. It ends a few seconds after ctx, except for a live
+// run that has just ended.
+func (r Result) WithGrace(ctx context.Context) (context.Context, context.CancelFunc) {
+	graced, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	if r.isAwaited {
+		return graced, cancel
+	}
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })
+	return graced, func() {
+		stop()
+		cancel()
+	}
 }
 
 // Evaluate is like Judge, for scratch runs. It writes nothing, and also returns the checkers' input.

@@ -172,7 +172,7 @@ func (r Runner) Finished(ctx context.Context, j scenarios.Job) bool {
 
 // conclude judges and verifies a run that ended with err.
 func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result {
-	result := judgeNew(ctx, j, err)
+	result := judge(ctx, j, err, true)
 	if result.Run.Scenario != "" { // otherwise the folder may be somebody else's
 		result.Err = errors.Join(result.Err, j.Folder.WriteOmissions(run.OmittedFile, j.Omitted), runs.RecordOrigin(j))
 	}

@@ -29,17 +29,22 @@ import (
 // JUnitFile is written next to the index page.
 const JUnitFile = "junit.xml"
 
-// writeReport writes the page of a judged run, even if ctx has ended.
+// writeReport writes the page of a judged run, even if ctx has ended; see runner.Result.WithGrace.
 func writeReport(ctx context.Context, result *runner.Result) {
 	if !result.Judged {
 		return
 	}
-	ctx = context.WithoutCancel(ctx)
+	ctx, cancel := result.WithGrace(ctx)
+	defer cancel()
 	var err error
 	if result.Input != nil {
 		err = reports.WriteRunOf(ctx, *result.Input)
 	} else {
 		err = reports.WriteRun(ctx, result.Job.Folder)
+	}
+	if errors.Is(err, context.Canceled) {
+		err = fmt.Errorf("stopped early; the verdicts are saved, and %s writes the report",
+			run.CommandLine("muster", "report", string(result.Job.Folder)))
 	}
 	if err != nil {
 		result.Err = errors.Join(result.Err, fmt.Errorf("writing the report of %s: %w", result.Job.Folder, err))
