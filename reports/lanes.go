@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
+	"muster/checker/facts"
 	"muster/model/run"
 	"muster/reports/plots"
 )
@@ -79,17 +81,10 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 		absences = append(absences, absence{from: 0, state: plots.Down})
 	}
 	absences = append(absences, s.absencesOf(node)...)
-	for _, a := range absences {
-		a = a.endedBy(starts, end)
-		lane.Stretches = without(lane.Stretches, a.from, a.until)
-		if a.state == plots.Down {
-			lane.Beliefs = beliefsWithout(lane.Beliefs, a.from, a.until)
-		}
-		lane.Stretches = append(lane.Stretches, plots.Stretch{
-			From: a.from, Until: a.until, State: a.state, Text: a.text(),
-		})
+	for i := range absences {
+		absences[i] = absences[i].endedBy(starts, end)
 	}
-	lane.Stretches = slices.DeleteFunc(lane.Stretches, func(s plots.Stretch) bool { return s.Until <= s.From })
+	addAbsences(&lane, absences)
 	return lane
 }
 
@@ -170,11 +165,8 @@ func (a absence) endedBy(starts []time.Duration, end time.Duration) absence {
 		return a
 	}
 	a.until = end
-	for _, start := range starts {
-		if start >= a.from {
-			a.until = start
-			break
-		}
+	if next, _ := slices.BinarySearch(starts, a.from); next < len(starts) {
+		a.until = starts[next]
 	}
 	return a
 }
@@ -186,34 +178,41 @@ func (a absence) text() string {
 	return "down"
 }
 
-func without(stretches []plots.Stretch, from, until time.Duration) []plots.Stretch {
-	var left []plots.Stretch
-	for _, s := range stretches {
-		for _, part := range (span{s.From, s.Until}).without(from, until) {
-			s.From, s.Until = part.from, part.until
-			left = append(left, s)
+// addAbsences lays absences over a lane, each over those before it. A node that is down has no belief.
+func addAbsences(lane *plots.Lane, absences []absence) {
+	var covered, down []facts.Span
+	// visible returns the parts of a stretch that covered leaves.
+	visible := func(s plots.Stretch) (parts []plots.Stretch) {
+		for _, part := range (facts.Span{From: s.From, To: s.Until}).Without(covered) {
+			parts = append(parts, plots.Stretch{From: part.From, Until: part.To, State: s.State, Text: s.Text})
+		}
+		return parts
+	}
+	stretches := make([][]plots.Stretch, len(lane.Stretches)+len(absences))
+	for i, a := range slices.Backward(absences) {
+		period := facts.Span{From: a.from, To: max(a.from, a.until)}
+		stretches[len(lane.Stretches)+i] = visible(plots.Stretch{
+			From: a.from, Until: a.until, State: a.state, Text: a.text(),
+		})
+		first := sort.Search(len(covered), func(n int) bool { return covered[n].To >= period.From })
+		met := period.Among(covered)
+		covered = slices.Replace(covered, first, first+len(met), facts.Joined(append(slices.Clip(met), period))...)
+		if a.state == plots.Down {
+			down = append(down, period)
 		}
 	}
-	return left
-}
-
-// beliefsWithout removes an interval from beliefs.
-func beliefsWithout(beliefs []plots.Belief, from, until time.Duration) []plots.Belief {
-	var left []plots.Belief
-	for _, b := range beliefs {
-		for _, part := range (span{b.From, b.Until}).without(from, until) {
-			b.From, b.Until = part.from, part.until
-			left = append(left, b)
+	for i, s := range lane.Stretches {
+		stretches[i] = visible(s)
+	}
+	lane.Stretches = slices.Concat(stretches...)
+	if down = facts.Joined(down); len(down) == 0 {
+		return
+	}
+	var beliefs []plots.Belief
+	for _, b := range lane.Beliefs {
+		for _, part := range (facts.Span{From: b.From, To: b.Until}).Without(down) {
+			beliefs = append(beliefs, plots.Belief{From: part.From, Until: part.To, Leader: b.Leader})
 		}
 	}
-	return left
-}
-
-// span is an interval of true time.
-type span struct{ from, until time.Duration }
-
-// without subtracts an interval, leaving up to two parts.
-func (s span) without(from, until time.Duration) []span {
-	parts := []span{{s.from, min(s.until, from)}, {max(s.from, until), s.until}}
-	return slices.DeleteFunc(parts, func(part span) bool { return part.from >= part.until })
+	lane.Beliefs = beliefs
 }
