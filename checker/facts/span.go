@@ -58,6 +58,12 @@ func Within(spans []Span, from, to time.Duration) bool {
 	return begun > 0 && to <= spans[begun-1].To
 }
 
+// StartOf returns the start of the last span that begins by a moment, or else that of the first. The spans must be
+// sorted, and there must be one.
+func StartOf(spans []Span, moment time.Duration) time.Duration {
+	return spans[sort.Search(len(spans)-1, func(i int) bool { return spans[i+1].From > moment })].From
+}
+
 // Between formats an interval: "12.000–12.034 s".
 func Between(from, to time.Duration) string {
 	if to == Never {

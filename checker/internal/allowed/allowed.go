@@ -65,7 +65,7 @@ func (m *Model) ListOf(v facts.View, ephemeral bool) *List {
 	}
 	return &List{
 		View: v, Origins: m.Origins(v), WriteReading: reading(m.Groups, v, ephemeral),
-		commitReading: reading(m.Groups, v, false), timersStartAt: m.TimersStart(v),
+		commitReading: reading(m.Groups, v, false), timersStartAt: m.TimersStart(m.Origins(v), v.During()),
 	}
 }
 

@@ -33,14 +33,19 @@ func (s *States) Renew(at time.Duration) {
 // findPassedAge returns the greatest age that was due before a fault, and that the list's nodes cannot have forgotten.
 // arrival is LastArrival.
 func (c *Check) findPassedAge(arrival time.Duration) PassedAge {
-	g := c.Groups
+	g, l := c.Groups, c.List
 	promises := &c.Instance.Promises
 	for _, age := range []time.Duration{promises.RemovedAfter, promises.UnhealthyAfter} {
 		limit := age + promises.ExpirySlack
-		for n := len(g.ExpiryWatches) - 1; n >= 0 && arrival+limit < g.ExpiryWatches[n].To; n-- {
-			w := &g.ExpiryWatches[n]
+		if arrival+limit >= l.Asked || l.Origins.Empty() {
+			continue
+		}
+		for w := range g.WatchesOver(limit, l.Answered) {
+			if arrival+limit >= w.To {
+				break
+			}
 			since := g.LastRestart(max(arrival, w.From), limit, w.To)
-			if g.Latest(since, limit) < min(w.To, c.List.Asked) && g.Binds(w, c.List.View) {
+			if g.Latest(since, limit) < min(w.To, l.Asked) && g.Binds(w, l.Origins, l.During()) {
 				return PassedAge{Age: age, Since: since, watch: w}
 			}
 		}

@@ -139,11 +139,16 @@ type probes struct {
 	servers []history.Server
 	// listed holds the periods in which each instance is meant to be registered and enabled.
 	listed map[facts.InstanceID][]facts.Span
+	// stable are the periods with a stable majority.
+	stable []facts.Span
 }
 
 func probesOf(in history.Input) probes {
 	m := allowed.Of(in)
-	p := probes{m.Groups, history.ServersOf(in, in.Record(false)), map[facts.InstanceID][]facts.Span{}}
+	p := probes{
+		Groups: m.Groups, servers: history.ServersOf(in, in.Record(false)), listed: map[facts.InstanceID][]facts.Span{},
+		stable: m.Periods((*reach.Epoch).HasStableMajority),
+	}
 	for _, s := range p.servers {
 		i := m.Instance(s.ID, false)
 		p.listed[s.ID] = i.Periods(0, func(horizon, answered time.Duration) bool {
@@ -159,7 +164,8 @@ func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, wi
 		return facts.Span{}, false
 	}
 	for _, s := range spans {
-		if v.Asked > p.Latest(p.checkedSince(v, id, s), within) && v.Answered < s.To {
+		containsView := s.From < v.Asked && v.Answered < s.To
+		if containsView && v.Asked > p.Latest(p.checkedSince(v, id, s), within) {
 			return s, true
 		}
 	}
@@ -168,15 +174,17 @@ func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, wi
 
 // checkedSince returns since when the registry has been able to check a server in one of its states.
 func (p probes) checkedSince(v facts.View, id facts.InstanceID, state facts.Span) time.Duration {
-	return max(state.From, v.During().Among(p.listed[id])[0].From, p.Since(v.Asked, (*reach.Epoch).HasStableMajority))
+	return max(state.From, v.During().Among(p.listed[id])[0].From, facts.StartOf(p.stable, v.Asked))
 }
 
 // unprotected reports whether a view shows true health. Nacos lists all instances as healthy if none is, so another
 // server must certainly be up.
 func (p probes) unprotected(s history.Server, v facts.View) bool {
 	for _, other := range p.servers {
-		_, up := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp)
-		if up && other.ID != s.ID && other.ID.Service == s.ID.Service && v.Entry(other.ID.Key) != nil {
+		if other.ID.Service != s.ID.Service || other.ID == s.ID || v.Entry(other.ID.Key) == nil {
+			continue
+		}
+		if _, isUp := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp); isUp {
 			return true
 		}
 	}

@@ -69,12 +69,15 @@ type Groups struct {
 	electionTimes []time.Duration
 	// takeovers is the result of findTakeovers. It is empty unless the leader holds the timers.
 	takeovers []facts.Span
-	// ExpiryWatches are in the order of time.
-	ExpiryWatches []ExpiryWatch
+	// expiryWatches are in the order of time. rolledBack is the result of findRollbacks.
+	expiryWatches []*ExpiryWatch
+	rolledBack    []NodeSet
 	// AppliedTolerances holds the tolerances that have changed the epochs.
 	AppliedTolerances []verdict.Tolerance
-	// knowledgeCache caches knowledge, and catchUpCache caches CatchUpPeriods.
+	// knowledgeCache caches knowledge, adaptedCache the periods in which some nodes have adapted, and catchUpCache
+	// CatchUpPeriods.
 	knowledgeCache map[delivery][]NodeSet
+	adaptedCache   map[NodeSet][]facts.Span
 	catchUpCache   map[facts.Place][]facts.Span
 }
 
@@ -90,7 +93,8 @@ func newGroups(in history.Input) *Groups {
 		g.takeMajority(groupsFor(in, raft))
 		g.takeForwarding(groupsFor(in, forwarding))
 	}
-	g.ExpiryWatches = g.findExpiryWatches(in)
+	g.expiryWatches = g.findExpiryWatches()
+	g.rolledBack = g.findRollbacks(in)
 	g.Times = newTimes(in, g)
 	if slices.ContainsFunc(in.Plan.Injections, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)
@@ -109,8 +113,8 @@ func groupsFor(in history.Input, of protocol) *Groups {
 	g := &Groups{
 		Pace: paceOf(in), Bounds: in.Bounds, Nodes: c.nodes, Numbers: map[string]int{}, Homes: map[string]int{},
 		ScriptUsesConnection: map[string]bool{}, protocol: model.Protocol(in.Run.Protocol),
-		knowledgeCache: map[delivery][]NodeSet{},
-		catchUpCache:   map[facts.Place][]facts.Span{}, usesWatches: in.Traits().Watches,
+		knowledgeCache: map[delivery][]NodeSet{}, adaptedCache: map[NodeSet][]facts.Span{},
+		catchUpCache: map[facts.Place][]facts.Span{}, usesWatches: in.Traits().Watches,
 		writesToLeader: in.Traits().WritesToLeader, earliestRemoval: in.EarliestRemoval(),
 		anyNodeServes: c.anyNodeServes, halfOpenCuts: halfOpenPeriods(in),
 	}

@@ -169,13 +169,18 @@ func (g *Groups) From(v facts.View, set func(*Epoch) NodeSet) bool {
 	return !origins.Empty() && g.Always(v.During(), func(e *Epoch) bool { return set(e).Contains(origins) })
 }
 
-// TimersStart returns the time from which the nodes behind a view have watched for silent clients. Timers restart after
-// each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns never
-// unless those nodes have adapted to their last change. For what was due before that change, see ExpiryWatch.
-func (g *Groups) TimersStart(v facts.View) time.Duration {
-	if !g.From(v, func(e *Epoch) NodeSet { return e.adaptedNodes }) {
+// TimersStart returns the time from which some nodes have watched for silent clients, as of a period. Timers restart
+// after each change of a group, because a new leader or responsible node cannot know the last heartbeat. It returns
+// never unless the nodes have adapted to their last change. For what was due before that change, see ExpiryWatch.
+func (g *Groups) TimersStart(nodes NodeSet, period facts.Span) time.Duration {
+	haveAdapted := func(e *Epoch) bool { return e.adaptedNodes.Contains(nodes) }
+	if nodes.Empty() || !g.Always(period, haveAdapted) {
 		return facts.Never
 	}
-	nodes := g.Origins(v)
-	return g.Since(v.Asked, func(e *Epoch) bool { return e.adaptedNodes.Contains(nodes) })
+	adapted, isCached := g.adaptedCache[nodes]
+	if !isCached {
+		adapted = g.Periods(haveAdapted)
+		g.adaptedCache[nodes] = adapted
+	}
+	return facts.StartOf(adapted, period.From)
 }

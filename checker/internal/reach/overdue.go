@@ -1,7 +1,9 @@
 package reach
 
 import (
+	"iter"
 	"slices"
+	"sort"
 	"time"
 
 	"muster/checker/facts"
@@ -22,27 +24,52 @@ import (
 type ExpiryWatch struct {
 	facts.Span
 	Nodes NodeSet
-	// nextEpoch is the index of the first epoch after the period. currentNodes holds, for each epoch from that one on,
-	// the nodes that can show no older state than Nodes had at its end.
+	// previous is the watch before it, and longer the last earlier one that has lasted longer. Both may be nil.
+	previous, longer *ExpiryWatch
+	// nextEpoch is the index of the first epoch after the period. currentNodes holds, for the epochs from that one on
+	// that have been needed, the nodes that can show no older state than Nodes had at its end.
 	nextEpoch    int
 	currentNodes []NodeSet
+	// outdated are the nodes that can have an old copy after those epochs, and replaying those that may replay a log.
+	outdated, replaying NodeSet
 }
 
-// Binds reports whether the nodes behind a view that ends after a watch can show no older state than the watch had.
-func (g *Groups) Binds(w *ExpiryWatch, v facts.View) bool {
-	origins := g.Origins(v)
-	if v.Answered < w.To || origins.Empty() {
-		return false
+// WatchesOver yields the watches that have ended by a moment and have lasted longer than a limit, the latest first.
+func (g *Groups) WatchesOver(limit, by time.Duration) iter.Seq[*ExpiryWatch] {
+	return func(yield func(*ExpiryWatch) bool) {
+		all := g.expiryWatches
+		ended := sort.Search(len(all), func(i int) bool { return all[i].To > by })
+		if ended == 0 {
+			return
+		}
+		for w := all[ended-1]; w != nil; {
+			switch {
+			case w.Length() <= limit:
+				w = w.longer
+			case yield(w):
+				w = w.previous
+			default:
+				return
+			}
+		}
 	}
-	first := max(g.At(v.Asked)-w.nextEpoch, 0)
-	lacksOrigin := func(current NodeSet) bool { return !current.Contains(origins) }
-	return !slices.ContainsFunc(w.currentNodes[first:g.At(v.Answered)-w.nextEpoch+1], lacksOrigin)
 }
 
-// findExpiryWatches returns the watches in order. It needs the sources of the started nodes.
-func (g *Groups) findExpiryWatches(in history.Input) (watches []ExpiryWatch) {
+// Binds reports whether some nodes can show no older state than a watch had, in a period that ends after it.
+func (g *Groups) Binds(w *ExpiryWatch, nodes NodeSet, period facts.Span) bool {
+	end := g.At(period.To) - w.nextEpoch + 1
+	for len(w.currentNodes) < end {
+		next := w.nextEpoch + len(w.currentNodes)
+		w.advance(&g.Epochs[next], g.rolledBack[next])
+	}
+	lacksNode := func(current NodeSet) bool { return !current.Contains(nodes) }
+	return !slices.ContainsFunc(w.currentNodes[max(g.At(period.From)-w.nextEpoch, 0):end], lacksNode)
+}
+
+// findExpiryWatches returns the watches in order.
+func (g *Groups) findExpiryWatches() (watches []*ExpiryWatch) {
 	watching := func(e *Epoch) NodeSet { return e.Majority.Intersection(e.StableNodes) }
-	rolledBack := g.findRollbacks(in)
+	var last *ExpiryWatch
 	var everMembers NodeSet
 	var since time.Duration
 	for next := 1; next < len(g.Epochs); next++ {
@@ -54,10 +81,14 @@ func (g *Groups) findExpiryWatches(in history.Input) (watches []ExpiryWatch) {
 			continue
 		}
 		if !nodes.Empty() {
-			watches = append(watches, ExpiryWatch{
-				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, nextEpoch: next,
-				currentNodes: currentNodes(g.Epochs[next:], everMembers.Minus(nodes), rolledBack[next:]),
-			})
+			last = &ExpiryWatch{
+				Span: facts.Span{From: since, To: e.From}, Nodes: nodes, longer: last, previous: last, nextEpoch: next,
+				outdated: everMembers.Minus(nodes),
+			}
+			for last.longer != nil && last.longer.Length() <= last.Length() {
+				last.longer = last.longer.longer
+			}
+			watches = append(watches, last)
 		}
 		since = e.From
 	}
@@ -89,25 +120,19 @@ func (g *Groups) findRollbacks(in history.Input) []NodeSet {
 	return rolledBack
 }
 
-// currentNodes returns, for each of some epochs, the nodes that cannot have an old copy. At first, only the outdated
-// nodes can. A node that starts without sources may replay its log until it has adapted, which affects no other node.
-func currentNodes(epochs []Epoch, outdated NodeSet, rolledBack []NodeSet) []NodeSet {
-	current := make([]NodeSet, len(epochs))
-	var replaying NodeSet
-	for i := range epochs {
-		e := &epochs[i]
-		outdated = outdated.Union(rolledBack[i])
-		for before := (NodeSet{}); before != outdated; {
-			before = outdated
-			for node := range before.All() {
-				outdated = outdated.Union(e.PossiblePeers[node])
-			}
+// advance adds the current nodes of the next epoch. A node that starts without sources may replay its log until it has
+// adapted, which affects no other node.
+func (w *ExpiryWatch) advance(e *Epoch, rolledBack NodeSet) {
+	w.outdated = w.outdated.Union(rolledBack)
+	for before := (NodeSet{}); before != w.outdated; {
+		before = w.outdated
+		for node := range before.All() {
+			w.outdated = w.outdated.Union(e.PossiblePeers[node])
 		}
-		for node := range e.StartedNodes.All() {
-			replaying.Set(node, e.Sources[node].Empty())
-		}
-		replaying = replaying.Minus(e.adaptedNodes)
-		current[i] = e.RunningNodes.Minus(outdated).Minus(replaying)
 	}
-	return current
+	for node := range e.StartedNodes.All() {
+		w.replaying.Set(node, e.Sources[node].Empty())
+	}
+	w.replaying = w.replaying.Minus(e.adaptedNodes)
+	w.currentNodes = append(w.currentNodes, e.RunningNodes.Minus(w.outdated).Minus(w.replaying))
 }

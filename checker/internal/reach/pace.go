@@ -18,6 +18,7 @@ import (
 //	a write is due       |<- Sync ->|<- 6 round trips ->|              |<- Sync ->|
 type Pace struct {
 	Slowdowns []slowdown
+	tree      *slowdownTree
 	// recovery is how long a slowdown may still be felt after its end.
 	recovery time.Duration
 	// trips is how many round trips a change may take.
@@ -39,6 +40,54 @@ type slowdown struct {
 	hitsClients bool
 	// isSteady is set if it only adds the same delay to every packet.
 	isSteady bool
+}
+
+// slowdownTree finds the few of many slowdowns that matter. It is a binary tree whose leaves are the slowdowns in their
+// order. An inner node covers the periods of its leaves, and is at least as slow as each of them.
+type slowdownTree struct {
+	slowdown
+	// first is the index of its first leaf.
+	first       int
+	left, right *slowdownTree
+}
+
+// treeOf returns the tree of some slowdowns, whose indices begin at first. It returns nil for none.
+func treeOf(all []slowdown, first int) *slowdownTree {
+	switch len(all) {
+	case 0:
+		return nil
+	case 1:
+		return &slowdownTree{slowdown: all[0], first: first}
+	}
+	half := len(all) / 2
+	l, r := treeOf(all[:half], first), treeOf(all[half:], first+half)
+	return &slowdownTree{first: first, left: l, right: r, slowdown: slowdown{
+		Span:  facts.Span{From: min(l.From, r.From), To: max(l.To, r.To)},
+		delay: max(l.delay, r.delay), backoff: max(l.backoff, r.backoff), isSteady: l.isSteady && r.isSteady,
+		clockGain: max(l.clockGain, r.clockGain), clockLoss: max(l.clockLoss, r.clockLoss),
+	}}
+}
+
+// each calls visit for the leaves that matter, in order. If a leaf matters, so must any longer and slower slowdown.
+func (t *slowdownTree) each(matters func(*slowdownTree) bool, visit func(*slowdown)) {
+	switch {
+	case t == nil || !matters(t):
+	case t.left == nil:
+		visit(&t.slowdown)
+	default:
+		t.left.each(matters, visit)
+		t.right.each(matters, visit)
+	}
+}
+
+// greatest returns the greatest effect of any slowdown, and at least result. effect gets the result so far. It must not
+// be smaller for a longer and slower slowdown.
+func greatest[T cmp.Ordered](t *slowdownTree, result T, effect func(s *slowdown, result T) T) T {
+	if t != nil {
+		t.each(func(s *slowdownTree) bool { return effect(&s.slowdown, result) > result },
+			func(s *slowdown) { result = effect(s, result) })
+	}
+	return result
 }
 
 const (
@@ -85,22 +134,25 @@ func paceOf(in history.Input) Pace {
 		}
 		all = append(all, own)
 	}
-	for i := len(all) - 1; i > 0; i-- {
-		for _, earlier := range all[:i] {
-			if s := &all[i]; earlier.To > s.From {
-				s.delay = s.delay + earlier.delay
-				s.backoff = s.backoff + earlier.backoff
-				s.clockLoss = max(s.clockLoss, earlier.clockLoss)
-				s.isSteady = s.isSteady && earlier.isSteady
-				if earlier.linkEnds == nil {
-					s.linkEnds = nil
-				} else if s.linkEnds != nil {
-					s.linkEnds = slices.Concat(s.linkEnds, earlier.linkEnds)
-				}
-			}
-		}
+	alone := treeOf(all, 0)
+	for i := range all {
+		s := &all[i]
+		alone.each(func(t *slowdownTree) bool { return t.first < i && t.To > s.From }, s.add)
 	}
-	return Pace{all, in.Bounds.Converge, facts.WriteTrips + in.Bounds.ExtraTrips, leaderDelayOf(in)}
+	return Pace{all, treeOf(all, 0), in.Bounds.Converge, facts.WriteTrips + in.Bounds.ExtraTrips, leaderDelayOf(in)}
+}
+
+// add adds the effects of a fault that is in force at the slowdown's start.
+func (s *slowdown) add(earlier *slowdown) {
+	s.delay += earlier.delay
+	s.backoff += earlier.backoff
+	s.clockLoss = max(s.clockLoss, earlier.clockLoss)
+	s.isSteady = s.isSteady && earlier.isSteady
+	if earlier.linkEnds == nil {
+		s.linkEnds = nil
+	} else if s.linkEnds != nil {
+		s.linkEnds = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.linkEnds, earlier.linkEnds))))
+	}
 }
 
 // leaderDelayOf returns Pace.LeaderDelay. Only a system with the trait AnyNodeServes promises one: a share of the
@@ -156,67 +208,70 @@ func (p Pace) of(node string) Pace {
 	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
 		return s.linkEnds != nil && !slices.Contains(s.linkEnds, node)
 	})
+	p.tree = treeOf(p.Slowdowns, 0)
 	return p
 }
 
 // maxDuration returns the maximum true time that a limit may take under a slowdown, if its work needs some round trips.
-func (s slowdown) maxDuration(limit time.Duration, trips int) time.Duration {
+func (s *slowdown) maxDuration(limit time.Duration, trips int) time.Duration {
 	return time.Duration(float64(limit)/max(1-s.clockLoss, maxSlew)) + time.Duration(2*trips)*s.delay + s.backoff
 }
 
 // Latest returns when a limit that begins at a moment has ended at the latest. A limit that begins at never does not
 // end. Once a slowdown is over, the cluster has either the whole limit or the time for a recovery.
-func (p Pace) Latest(from, limit time.Duration) time.Duration {
+func (p *Pace) Latest(from, limit time.Duration) time.Duration {
 	if from >= facts.Never/2 {
 		return facts.Never
 	}
-	end := from + limit
-	for _, s := range p.Slowdowns {
-		if s.From <= end {
-			end = max(end, min(from+s.maxDuration(limit, p.trips), s.To+max(limit, p.recovery)))
+	return greatest(p.tree, from+limit, func(s *slowdown, end time.Duration) time.Duration {
+		if s.From > end {
+			return end
 		}
-	}
-	return end
+		return min(from+s.maxDuration(limit, p.trips), s.To+max(limit, p.recovery))
+	})
 }
 
 // Earliest returns when a limit must have begun so that it has ended at a moment.
-func (p Pace) Earliest(end, limit time.Duration) time.Duration {
-	from := end - limit
-	for _, s := range p.Slowdowns {
+func (p *Pace) Earliest(end, limit time.Duration) time.Duration {
+	return end - greatest(p.tree, limit, func(s *slowdown, longest time.Duration) time.Duration {
 		if s.From <= end && end < s.To+max(limit, p.recovery) {
-			from = min(from, end-s.maxDuration(limit, p.trips))
+			return s.maxDuration(limit, p.trips)
 		}
-	}
-	return from
+		return longest
+	})
 }
 
 // ExtraTime returns how much longer a call with some round trips may take during a period.
-func (p Pace) ExtraTime(period facts.Span, trips int) (longest time.Duration) {
-	for _, s := range p.Slowdowns {
-		if takes := s.maxDuration(0, trips); s.From <= period.To && period.From <= s.To+takes {
-			longest = max(longest, takes)
-		}
+func (p *Pace) ExtraTime(period facts.Span, trips int) time.Duration {
+	return greatest(p.tree, 0, func(s *slowdown, _ time.Duration) time.Duration { return s.extraTime(period, trips) })
+}
+
+func (s *slowdown) extraTime(period facts.Span, trips int) time.Duration {
+	if takes := s.maxDuration(0, trips); s.From <= period.To && period.From <= s.To+takes {
+		return takes
 	}
-	return longest
+	return 0
 }
 
 // mayDepose reports whether things are so slow at a moment that a leader may lose its followers. Unless the system
 // promises otherwise, that is when the added time alone exceeds half of Bounds.Sync.
-func (p Pace) mayDepose(at time.Duration, b history.Bounds) bool {
-	p.Slowdowns = slices.DeleteFunc(slices.Clone(p.Slowdowns), func(s slowdown) bool {
-		return s.isSteady && s.delay <= p.LeaderDelay
+func (p *Pace) mayDepose(at time.Duration, b history.Bounds) bool {
+	return b.Sync < 2*greatest(p.tree, 0, func(s *slowdown, _ time.Duration) time.Duration {
+		if s.isSteady && s.delay <= p.LeaderDelay {
+			return 0
+		}
+		return s.extraTime(facts.Span{From: at, To: at}, facts.WriteTrips)
 	})
-	return 2*p.ExtraTime(facts.Span{From: at, To: at}, facts.WriteTrips) > b.Sync
 }
 
 // Soonest returns when a node's timer that starts at a moment fires at the earliest.
-func (p Pace) Soonest(from, limit time.Duration) time.Duration {
-	fast := 0.0
-	for _, s := range p.Slowdowns {
+func (p *Pace) Soonest(from, limit time.Duration) time.Duration {
+	fast := greatest(p.tree, 0, func(s *slowdown, fast float64) float64 {
 		if s.From <= from+limit && from <= s.To {
-			fast = max(fast, s.clockGain)
+			return s.clockGain
 		}
-	}
+		return fast
+	})
 	return from + time.Duration(float64(limit)/(1+fast+maxSlew))
 }
 

@@ -16,21 +16,20 @@ import (
 
 // whileSlowed returns the periods in which a condition holds for the faults in force that only slow things down.
 func whileSlowed(in history.Input, holds func(from time.Duration, inForce []run.Injection) bool) (all []facts.Span) {
-	sync := in.Bounds.Sync
-	faults := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
-		return s.Skipped != "" || !facts.Slows(s, sync)
-	})
+	var inForce []run.Injection
+	beginning := map[time.Duration][]run.Injection{}
 	moments := []time.Duration{0, facts.Never / 2}
 	for _, s := range in.Plan.Injections {
 		moments = append(moments, s.At, s.Until)
+		if s.Skipped == "" && facts.Slows(s, in.Bounds.Sync) {
+			beginning[s.At] = append(beginning[s.At], s)
+		}
 	}
 	slices.Sort(moments)
 	moments = slices.Compact(moments)
 	for i, at := range moments[:len(moments)-1] {
-		inForce := slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
-			over := 0 < s.Until && s.Until <= at
-			return at < s.At || over
-		})
+		isOver := func(s run.Injection) bool { return 0 < s.Until && s.Until <= at }
+		inForce = slices.DeleteFunc(append(inForce, beginning[at]...), isOver)
 		if holds(at, inForce) {
 			all = append(all, facts.Span{From: at, To: moments[i+1]})
 		}
@@ -72,7 +71,9 @@ func longestDelay(in history.Input, inForce []run.Injection, amongNodes bool) (l
 // PeersBehind returns the periods in which a link between nodes has at least a delay for every packet.
 func PeersBehind(in history.Input, delay time.Duration) []facts.Span {
 	return whileSlowed(in, func(_ time.Duration, inForce []run.Injection) bool {
-		steady := slices.DeleteFunc(inForce, func(s run.Injection) bool { return !s.Kind.Has(run.DelaysPackets) })
+		steady := slices.DeleteFunc(slices.Clone(inForce), func(s run.Injection) bool {
+			return !s.Kind.Has(run.DelaysPackets)
+		})
 		return longestDelay(in, steady, true) >= delay
 	})
 }
