@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -22,14 +23,20 @@ func allocatedByJudging(t *testing.T, lasts float64, cuts int) float64 {
 		from := 10 + gap*float64(i)
 		s.fault(run.KindIsolate, from, from+gap/2).registers("c1", a, from+gap/8, from+gap/4)
 	}
+	allocated, judged := allocatedBy(t, s)
+	require.Len(t, judged.Figures.Cuts, cuts)
+	return allocated
+}
+
+// allocatedBy returns how many bytes it takes to judge and measure a sketch, and the result.
+func allocatedBy(t *testing.T, s *sketch) (float64, Judged) {
 	in := s.input()
 	expected := map[Property]Outcome{Converged: Holds, NoLoss: Holds, NoGhost: Holds, Available: Holds}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	judged := derive(t.Context(), in, expected)
 	runtime.ReadMemStats(&after)
-	require.Len(t, judged.Figures.Cuts, cuts)
-	return float64(after.TotalAlloc - before.TotalAlloc)
+	return float64(after.TotalAlloc - before.TotalAlloc), judged
 }
 
 func TestJudgingIsLinear(t *testing.T) {
@@ -49,4 +56,30 @@ func TestInterruptedJudgingStoresNothing(t *testing.T) {
 	require.ErrorIs(t, err, context.Canceled)
 	_, err = ReadVerdicts(folder)
 	require.ErrorIs(t, err, os.ErrNotExist)
+}
+
+// Each fault leaves an expiry watch behind, and a slow link also a slowdown.
+func TestJudgingIsLinearInFaultsThatTheClusterRecoversFrom(t *testing.T) {
+	allocated := func(faults int) float64 {
+		a, lasts := instance(1, "1"), 50*float64(faults+1)
+		s := ephemeralSketch(lasts).registers("c1", a, 1, 2).allObserve(lasts-5, lasts)
+		for i := range faults {
+			from := 10 + 50*float64(i)
+			s.fault(run.KindIsolate, from, from+1).fault(run.KindSlowLink, from+2, from+3)
+			s.in.Plan.Injections[2*i+1].Delay = time.Millisecond
+		}
+		allocated, _ := allocatedBy(t, s)
+		return allocated
+	}
+	require.Less(t, allocated(600), 13*allocated(60), "long slices are copied more often while they grow")
+}
+
+func TestAnInterruptDoesNotWaitForTheComputation(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	_, err := Interruptibly(ctx, func() (int, error) {
+		interrupt()
+		<-t.Context().Done()
+		return 0, nil
+	})
+	require.ErrorIs(t, err, context.Canceled)
 }
