@@ -122,16 +122,10 @@ func periodsOf(steps []step) (all []facts.Span) {
 const maxSides = 3
 
 // sidesDuring groups the nodes that the steps of a period treat in the same way, the least affected first.
-func sidesDuring(in history.Input, all []step, period facts.Span) (sides []account.Column) {
-	var steps []step
-	for i := 0; i < len(all) && all[i].during.From < period.To; i++ {
-		if all[i].during.To > period.From {
-			steps = append(steps, all[i])
-		}
-	}
+func sidesDuring(in history.Input, steps []step, period facts.Span) (sides []account.Column) {
 	dividesNodes := func(s step) bool { return s.divides() && facts.HitsNode(in.Run, s.Injection) }
 	if slices.ContainsFunc(steps, dividesNodes) {
-		steps = slices.DeleteFunc(steps, func(s step) bool { return !s.divides() })
+		steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.divides() })
 	}
 	members := membersDuring(in, period)
 	with, places := facts.Grouped(members, func(node string) string { return placeOf(steps, node) }, strings.Compare)

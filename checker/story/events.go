@@ -98,9 +98,7 @@ func faultEvents(in Input) (all []event) {
 		return !s.Ends() || s.Began <= 0
 	})
 	delaysOf, _ := facts.Grouped(in.Delays, func(d run.Delay) int { return d.Fault - 1 }, cmp.Compare[int])
-	states := slices.DeleteFunc(slices.Clone(in.Events), func(e run.NodeEvent) bool {
-		return e.Name != run.EventRaftState && e.Name != run.EventNodeStart
-	})
+	leaderAt := leadersOf(in.Events)
 	for i, s := range in.Plan.Injections {
 		isImplied := s.Ends() && !slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot)
 		if s.Skipped != "" || merged[i] || isImplied {
@@ -117,7 +115,7 @@ func faultEvents(in Input) (all []event) {
 				e.Sentence = text
 			}
 		}
-		if e.OfLeader = slices.Equal(s.Machines, []string{leaderAt(states, s.At)}); e.OfLeader {
+		if e.OfLeader = slices.Equal(s.Machines, []string{leaderAt(s.At)}); e.OfLeader {
 			e.Sentence = withLeader(e.Fault)
 		}
 		delays := delaysOf[i]
@@ -138,20 +136,26 @@ func faultEvents(in Input) (all []event) {
 	return all
 }
 
-// leaderAt returns the node that was the last to be elected before a moment, unless it has stepped down or started
-// again since. states holds the nodes' starts and changes of state.
-func leaderAt(states []run.NodeEvent, at time.Duration) (leader string) {
-	for _, e := range states {
+// leadersOf returns a function that gives the node that was the last to be elected before a moment, unless it has
+// stepped down or started again since.
+func leadersOf(events []run.NodeEvent) func(time.Duration) string {
+	var changes []time.Duration
+	leaders := []string{""} // before each change, and after the last
+	for _, e := range events {
 		switch {
-		case e.T >= at:
-			return leader
+		case e.Name != run.EventRaftState && e.Name != run.EventNodeStart:
 		case e.Text("state") == "leader":
-			leader = e.Machine
-		case e.Machine == leader:
-			leader = ""
+			changes = append(changes, e.T)
+			leaders = append(leaders, e.Machine)
+		case e.Machine == leaders[len(changes)]:
+			changes = append(changes, e.T)
+			leaders = append(leaders, "")
 		}
 	}
-	return leader
+	return func(at time.Duration) string {
+		before, _ := slices.BinarySearch(changes, at)
+		return leaders[before]
+	}
 }
 
 // asBegun returns a step with the time at which it began if it is a remedy, or else at which its remedy did. A slow

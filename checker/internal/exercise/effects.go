@@ -9,7 +9,6 @@ import (
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
 	"muster/checker/verdict"
-	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
 )
@@ -133,15 +132,15 @@ func unmet(in history.Input, faults []run.Injection) []run.Injection {
 	for _, s := range load.Scripted {
 		scripted[s.Name] = true
 	}
+	var calls []facts.Span
+	for _, o := range in.Operations() {
+		if scripted[o.Invoked.Client] || !history.Observes(o) {
+			calls = append(calls, facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)})
+		}
+	}
+	calls = facts.Joined(calls)
 	return slices.DeleteFunc(slices.Clone(faults), func(s run.Injection) bool {
-		period := exposure(in, s)
-		return slices.ContainsFunc(in.Operations(), func(o *model.Operation) bool {
-			client := o.Invoked.Client
-			if o.Invoked.T > period.To || period.From > o.Completed.T {
-				return false
-			}
-			return scripted[client] || !history.Observes(o)
-		})
+		return len(exposure(in, s).Among(calls)) > 0
 	})
 }
 
