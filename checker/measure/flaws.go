@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/model"
 )
@@ -14,14 +15,18 @@ type flawRule func(*facts.View) facts.Flaw
 // finder returns a function that returns an instance's entry in a list, or nil. It first tries the place of the last
 // entry, because consecutive lists rarely differ.
 func finder(key model.InstanceKey) func(*facts.View) *model.Instance {
+	var last []model.Instance
 	at := 0
 	return func(v *facts.View) *model.Instance {
-		at = v.Next(key, at)
-		if at >= len(v.Listed) {
-			at = v.Next(key, 0)
-			if at == len(v.Listed) {
-				return nil
+		isInPlace := at < len(v.Listed) && v.Listed[at].Key() == key
+		if !history.SharedList(v.Listed, last) && !isInPlace {
+			if at = v.Next(key, at); at >= len(v.Listed) {
+				at = v.Next(key, 0)
 			}
+		}
+		last = v.Listed
+		if at >= len(v.Listed) {
+			return nil
 		}
 		return &v.Listed[at]
 	}

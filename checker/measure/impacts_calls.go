@@ -22,11 +22,21 @@ import (
 
 // callsByKind returns the clients' calls of some kinds that count for an impact, by kind.
 func callsByKind(in history.Input, i *verdict.Impact, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
+	type key struct{}
+	all := history.Cached(in, key{}, func(in history.Input) map[facts.Kind][]*model.Operation {
+		all, design := map[facts.Kind][]*model.Operation{}, in.Design()
+		for _, o := range finished(in, in.Operations()) {
+			if kind, ok := design.KindOf(&o.Invoked); ok {
+				all[kind] = append(all[kind], o)
+			}
+		}
+		return all
+	})
 	of, p := map[facts.Kind][]*model.Operation{}, placesOf(in)
-	for _, o := range finished(in, in.Operations()) {
-		kind, ok := in.Design().KindOf(&o.Invoked)
-		if ok && slices.Contains(kinds, kind) && p.counts(o.Invoked.Client, i) {
-			of[kind] = append(of[kind], o)
+	for _, kind := range kinds {
+		calls := selected(all[kind], func(o *model.Operation) bool { return p.counts(o.Invoked.Client, i) })
+		if len(calls) > 0 {
+			of[kind] = calls
 		}
 	}
 	return of
