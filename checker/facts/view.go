@@ -178,3 +178,47 @@ type Place struct {
 func ByService(views []*View) (map[model.Service][]*View, []model.Service) {
 	return Grouped(views, func(v *View) model.Service { return v.Service }, model.Service.Compare)
 }
+
+// Observations holds views by service and viewer, in their original order. No viewer is without views.
+type Observations map[model.Service]map[string][]*View
+
+// ObservationsOf groups views.
+func ObservationsOf(views []*View) Observations {
+	all := Observations{}
+	ofService, _ := ByService(views)
+	for service, views := range ofService {
+		all[service], _ = ByNode(views)
+	}
+	return all
+}
+
+// Where returns the views for which keep returns true.
+func (all Observations) Where(keep func(*View) bool) Observations {
+	kept := Observations{}
+	for service, viewers := range all {
+		for viewer, views := range viewers {
+			views = slices.DeleteFunc(slices.Clone(views), func(v *View) bool { return !keep(v) })
+			if len(views) == 0 {
+				continue
+			}
+			if kept[service] == nil {
+				kept[service] = map[string][]*View{}
+			}
+			kept[service][viewer] = views
+		}
+	}
+	return kept
+}
+
+// Since returns the views that were requested from a moment on.
+func (all Observations) Since(from time.Duration) Observations {
+	return all.Where(func(v *View) bool { return v.Asked >= from })
+}
+
+// Services returns the sorted services.
+func (all Observations) Services() []model.Service { return SortedKeys(all, model.Service.Compare) }
+
+// Viewers returns the sorted viewers of a service.
+func (all Observations) Viewers(service model.Service) []string {
+	return SortedKeys(all[service], strings.Compare)
+}

@@ -14,10 +14,16 @@ type Server struct {
 }
 
 // ServersOf returns the servers whose registration was acknowledged, sorted by instance.
-func ServersOf(in Input, persistent facts.Record) []Server {
+func ServersOf(in Input) []Server {
+	type key struct{}
+	return Cached(in, key{}, findServers)
+}
+
+func findServers(in Input) []Server {
 	byID := map[facts.InstanceID]*Server{}
 	end := in.End()
-	for _, r := range in.History.Records {
+	for i := range in.History.Records {
+		r := &in.History.Records[i]
 		otherEvent := r.Call != model.ServerListens && r.Call != model.ServerGone
 		if r.Phase != model.Event || r.Instance == nil || otherEvent {
 			continue
@@ -37,7 +43,7 @@ func ServersOf(in Input, persistent facts.Record) []Server {
 		}
 		*began = append(*began, facts.Span{From: r.T, To: end})
 	}
-	for _, a := range persistent.Actions {
+	for _, a := range in.Record(false).Actions {
 		if s := byID[a.ID]; s != nil && a.Call == model.Register && a.Acknowledged() {
 			s.registered = true
 		}

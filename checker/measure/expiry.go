@@ -16,8 +16,8 @@ import (
 // expiryFigures measures, for each silence that no fault disturbed, when each node was seen to list the instance as
 // unhealthy and to drop it. The times count from the last answered sign of life.
 func expiryFigures(in history.Input) (all []ExpiryFigures) {
-	m, t, r := allowed.Of(in), reach.TimesOf(in), in.Record(true)
-	views, _ := facts.ByService(r.Observed())
+	m, t := allowed.Of(in), reach.TimesOf(in)
+	observed := m.Observed(true)
 	for i := range m.Instances(true) {
 		id := i.ID
 		for _, s := range gapsOf(i.Actions, t, i.Promises) {
@@ -25,9 +25,8 @@ func expiryFigures(in history.Input) (all []ExpiryFigures) {
 			if written.MayBeDisabled() || written.MayBeUnhealthy() || !m.Calm(facts.Span{From: s.answered, To: s.To}) {
 				continue
 			}
-			ofNode, nodes := facts.ByNode(views[id.Service])
-			for _, node := range nodes {
-				if unhealthy, removed := s.seen(ofNode[node], id.Key); unhealthy > 0 || removed > 0 {
+			for _, node := range observed.Viewers(id.Service) {
+				if unhealthy, removed := s.seen(observed[id.Service][node], id.Key); unhealthy > 0 || removed > 0 {
 					all = append(all, ExpiryFigures{
 						Node: node, Service: id.Service.String(), Instance: id.Key.String(),
 						Unhealthy: unlessZero(unhealthy), Removed: unlessZero(removed),

@@ -323,7 +323,7 @@ func firstWrite(whole history.Input, row account.Row, injected time.Duration) *f
 func convergenceOf(in history.Input) *float64 {
 	times := reach.TimesOf(in)
 	ephemeral := in.Record(true)
-	observed := slices.DeleteFunc(ephemeral.Observed(), func(v *facts.View) bool { return v.Asked < times.HealedAt })
+	observed := reach.Of(in).Observed(true).Since(times.HealedAt)
 	if times.HealedAt == 0 || reach.Unobserved(in, observed, times.HealedAt).Exists() {
 		return nil
 	}

@@ -107,7 +107,7 @@ func followPersistent(all *facts.Lists, in history.Input) {
 			}
 		}
 	}
-	for _, s := range history.ServersOf(in, in.Record(false)) {
+	for _, s := range history.ServersOf(in) {
 		for _, h := range holders[s.ID.Service] {
 			h.addDeadHealthy(all, s.ID, s.Down, s.Down)
 		}

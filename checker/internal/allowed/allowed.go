@@ -63,9 +63,10 @@ func (m *Model) ListOf(v facts.View, ephemeral bool) *List {
 	if v.Pushed() && m.LosesPackets(v.Asked) {
 		v.Asked -= m.LossStaleness()
 	}
+	origins, period := m.Origins(v), v.During()
 	return &List{
-		View: v, Origins: m.Origins(v), WriteReading: reading(m.Groups, v, ephemeral),
-		commitReading: reading(m.Groups, v, false), timersStartAt: m.TimersStart(m.Origins(v), v.During()),
+		View: v, Origins: origins, WriteReading: reading(m.Groups, origins, period, ephemeral),
+		commitReading: reading(m.Groups, origins, period, false), timersStartAt: m.TimersStart(origins, period),
 	}
 }
 
@@ -216,8 +217,12 @@ func (c *Check) Hidden(s States) (may, must bool) {
 // disabledStates reports whether some of the states that exist are disabled, and whether all are.
 func (s States) disabledStates() (may, must bool) {
 	must = true
-	for _, w := range s.Writes {
-		for _, override := range s.Overrides {
+	for _, override := range s.Overrides {
+		tops := s.Writes
+		if override != nil { // it hides the values of any registration
+			tops = tops[:min(len(tops), 1)]
+		}
+		for _, w := range tops {
 			enabled := topOf(w, override).Enabled
 			may = may || !enabled
 			must = must && !enabled

@@ -64,6 +64,8 @@ type Instance struct {
 	arrivalTimes []time.Duration
 	// leases are those that its group gives each node, and OwnLeases those that a node takes on by its own answers.
 	leases, OwnLeases leases
+	// turns caches turnsOf.
+	turns []time.Duration
 	// writesByState caches WritesOf.
 	writesByState map[string][]facts.Span
 	// describedEntry and description cache the last call of State.
@@ -121,7 +123,7 @@ func newModel(in history.Input) *Model {
 			m.disconnectTimes[client] = append(m.disconnectTimes[client], periods[len(periods)-1].From)
 		}
 	}
-	servers := history.ServersOf(in, in.Record(false))
+	servers := history.ServersOf(in)
 	for _, ephemeral := range []bool{true, false} {
 		actions, ids := in.Record(ephemeral).ByInstance()
 		for _, id := range ids {

@@ -62,7 +62,8 @@ func (m *Model) resultsOf(i *Instance, update *facts.Action) []*facts.Action {
 		Asked: update.Invoked, Answered: min(update.Effective(), m.Times.End),
 	}
 	var results []*facts.Action
-	merged := m.overridesBefore(i, reading(m.Groups, handled, false), update.Invoked)
+	read := reading(m.Groups, m.Origins(handled), handled.During(), false)
+	merged := m.overridesBefore(i, read, update.Invoked)
 	for n, later := range i.Overrides.Writes {
 		if later.Invoked > update.Invoked && later.Invoked < update.Effective() { // it may have overtaken the update
 			merged = append(merged, &i.Overrides.Writes[n])

@@ -19,7 +19,7 @@ func (m *Model) protect(s *Service, l *List, checks []Check) {
 	}
 	read := l.commitReading
 	if l.Sampled { // a change of the threshold is not pushed
-		read.Shows = func(facts.Action) bool { return false }
+		read.Shows = func(*facts.Action) bool { return false }
 	}
 	// The list need not hold all that counts: Nacos 1.x counts disabled instances too.
 	partial := l.Filter.HealthyOnly || m.Traits.AlwaysProtects

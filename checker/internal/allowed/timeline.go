@@ -79,7 +79,9 @@ func TimelineOf(
 // Reading is a read in a period. If Shows is not nil, the read need show only the writes for which it returns true.
 type Reading struct {
 	facts.Span
-	Shows func(facts.Action) bool
+	Shows func(*facts.Action) bool
+	// lag is a time before the read. Shows returns false for the writes that were sent in it.
+	lag time.Duration
 	// isImmediate is set if the read gets no time for replication, and must show all that was acknowledged before it.
 	isImmediate bool
 	// followsIntent is set if an acknowledged write also replaces the earlier ones without an answer, as their client
@@ -87,12 +89,14 @@ type Reading struct {
 	followsIntent bool
 }
 
-// reading returns a view as a read of ephemeral writes, or of writes that a majority commits.
-func reading(g *reach.Groups, v facts.View, ephemeral bool) Reading {
-	if g.IsComplete(v) {
-		return Reading{Span: v.During()}
+// reading returns a view with some origins and a period as a read of ephemeral writes, or of writes that a majority
+// commits.
+func reading(g *reach.Groups, origins reach.NodeSet, period facts.Span, ephemeral bool) Reading {
+	if g.IsComplete(origins, period) {
+		return Reading{Span: period}
 	}
-	return Reading{Span: v.During(), Shows: g.ShownBy(v, ephemeral)}
+	shows, horizon := g.ShownBy(origins, period, ephemeral)
+	return Reading{Span: period, Shows: shows, lag: period.From - horizon}
 }
 
 // required returns the index of the last write that a read must know, or -1.
@@ -103,9 +107,12 @@ func (l *Timeline) required(read Reading) int {
 		}
 		return -1
 	}
-	due := sort.Search(len(l.dueTimes), func(i int) bool { return l.dueTimes[i] >= read.From })
+	due := sort.Search(len(l.dueTimes), func(i int) bool {
+		isInLag := read.lag > 0 && l.Writes[l.finalIndices[i]].Invoked >= read.From-read.lag
+		return l.dueTimes[i] >= read.From || isInLag
+	})
 	for _, i := range slices.Backward(l.finalIndices[:due]) {
-		if read.Shows == nil || read.Shows(l.Writes[i]) {
+		if read.Shows == nil || read.Shows(&l.Writes[i]) {
 			return i
 		}
 	}

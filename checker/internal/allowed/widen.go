@@ -17,12 +17,12 @@ func (s *States) LoseIf(lost bool) {
 
 // Ignoring returns a reading that need not show the lost writes. nil stands for all.
 func (c *Check) Ignoring(read Reading, lost func(facts.Action) bool) Reading {
-	return Reading{Span: read.Span, Shows: func(w facts.Action) bool {
+	return Reading{Span: read.Span, Shows: func(w *facts.Action) bool {
 		if lost == nil {
 			return false
 		}
 		required := read.Shows == nil || read.Shows(w)
-		return required && !lost(w)
+		return required && !lost(*w)
 	}}
 }
 

@@ -18,7 +18,7 @@ import (
 func TestManyViewersHideNoDifference(t *testing.T) {
 	const viewers, brief = 12, 3 * time.Second
 	long := func(views []*facts.View) []Difference {
-		return slices.DeleteFunc(Differences(views, nil, 0, brief, history.Look),
+		return slices.DeleteFunc(Differences(facts.ObservationsOf(views), nil, 0, brief, history.Look),
 			func(d Difference) bool { return d.Span.Length() <= brief })
 	}
 	random, total := rand.New(rand.NewPCG(1, 2)), 0
@@ -57,7 +57,7 @@ func TestRepeatedListsDoNotChangeStretches(t *testing.T) {
 				Listed: lists[random.IntN(1+random.IntN(len(lists)))],
 			}
 		}
-		changes, _ := changesByNode(views)
+		changes := changesByNode(map[string][]*facts.View{"n1": views})
 		facts.SortByRequest(views)
 		require.Equal(t, facts.StretchesOf(views, describing(key, history.Look)),
 			facts.StretchesOf(changes["n1"], describing(key, history.Look)))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -67,15 +68,14 @@ func (d Difference) Evidence() verdict.Evidence {
 // excludes the spans of writes to the instance, each extended by after. It may leave out periods that are no longer
 // than brief.
 func Differences(
-	observed []*facts.View, actions []facts.Action, after, brief time.Duration,
+	observed facts.Observations, actions []facts.Action, after, brief time.Duration,
 	shown func(facts.View, model.InstanceKey) string,
 ) []Difference {
 	changing := changingTimes(actions, after)
-	ofService, services := facts.ByService(observed)
 	var found []Difference
-	for _, service := range services {
-		ofNode, seenNodes := changesByNode(ofService[service])
-		for _, key := range history.ListedKeys(ofService[service]) {
+	for _, service := range observed.Services() {
+		ofNode, seenNodes := changesByNode(observed[service]), observed.Viewers(service)
+		for _, key := range listedKeys(ofNode) {
 			id := facts.InstanceID{Service: service, Key: key}
 			stretches := map[string][]facts.Stretch{}
 			for _, node := range seenNodes {
@@ -185,11 +185,17 @@ func overlapping(a, b []facts.Stretch) iter.Seq2[facts.Stretch, facts.Stretch] {
 	}
 }
 
-// changesByNode groups views by node, in the order of their requests, and returns the sorted nodes. Of a series of
-// identical lists it keeps the first and the last, which is all that facts.StretchesOf needs.
-func changesByNode(views []*facts.View) (map[string][]*facts.View, []string) {
-	ofNode, names := facts.ByNode(views)
-	for node, all := range ofNode {
+// listedKeys returns all instances that any of the viewers lists, in a fixed order.
+func listedKeys(ofViewer map[string][]*facts.View) []model.InstanceKey {
+	return history.ListedKeys(slices.Concat(slices.Collect(maps.Values(ofViewer))...))
+}
+
+// changesByNode returns the views of each node in the order of their requests. Of a series of identical lists it keeps
+// the first and the last, which is all that facts.StretchesOf needs.
+func changesByNode(views map[string][]*facts.View) map[string][]*facts.View {
+	ofNode := map[string][]*facts.View{}
+	for node, all := range views {
+		all = slices.Clone(all)
 		facts.SortByRequest(all)
 		kept, repeats := all[:1], false
 		for _, v := range all[1:] {
@@ -203,7 +209,7 @@ func changesByNode(views []*facts.View) (map[string][]*facts.View, []string) {
 		}
 		ofNode[node] = kept
 	}
-	return ofNode, names
+	return ofNode
 }
 
 // Viewers returns the viewers of a difference, in sorted order.

@@ -18,7 +18,7 @@ func EphemeralDifferences(in history.Input) []Difference {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) []Difference {
 		r := in.Record(true)
-		all := Differences(r.Observed(), r.Actions, 0, in.Bounds.Sync, history.LookAll)
+		all := Differences(reach.Of(in).Observed(true), r.Actions, 0, in.Bounds.Sync, history.LookAll)
 		return withoutProtection(allowed.Of(in), withoutUnpolled(in, all), r.Actions)
 	})
 }
@@ -30,9 +30,7 @@ func EphemeralDifferences(in history.Input) []Difference {
 //	n1 lists    -                                  -
 //	n2 lists               a     a
 func withoutUnpolled(in history.Input, all []Difference) []Difference {
-	r := in.Record(true)
-	changing := changingTimes(r.Actions, 0)
-	ofService, _ := facts.ByService(r.Observed())
+	changing, observed := changingTimes(in.Record(true).Actions, 0), reach.Of(in).Observed(true)
 	return slices.DeleteFunc(all, func(d Difference) bool {
 		writes := changing[d.ID]
 		next := sort.Search(len(writes), func(i int) bool { return writes[i].From >= d.Span.To })
@@ -41,8 +39,8 @@ func withoutUnpolled(in history.Input, all []Difference) []Difference {
 		}
 		between := facts.Span{From: writes[next-1].From, To: writes[next].To}
 		polled := func(viewer string) bool {
-			return slices.ContainsFunc(ofService[d.ID.Service], func(v *facts.View) bool {
-				return v.Node == viewer && v.During().Overlaps(between)
+			return slices.ContainsFunc(observed[d.ID.Service][viewer], func(v *facts.View) bool {
+				return v.During().Overlaps(between)
 			})
 		}
 		return !polled(d.Nodes[0]) || !polled(d.Nodes[1])
@@ -107,7 +105,7 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 
 // ConvergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
 // observed must start at the end of that fault.
-func ConvergedAt(in history.Input, observed []*facts.View, t reach.Times) time.Duration {
+func ConvergedAt(in history.Input, observed facts.Observations, t reach.Times) time.Duration {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) time.Duration {
 		at := t.HealedAt
@@ -124,14 +122,12 @@ func ConvergedAt(in history.Input, observed []*facts.View, t reach.Times) time.D
 // listed ones. That requires a viewer and a node that must agree, and are observed for longer than Bounds.Sync with no
 // write of the instance in flight. The lists of such periods count as judged. A sole survivor agrees with itself.
 func Comparable(
-	m *allowed.Model, observed []*facts.View, actions []facts.Action, coverage *conclude.Counter,
+	m *allowed.Model, observed facts.Observations, actions []facts.Action, coverage *conclude.Counter,
 ) (instances, late, listed int) {
 	changing, survivors := changingTimes(actions, 0), m.NamesOf(m.Survivors())
-	ofService, services := facts.ByService(observed)
-	for _, service := range services {
-		ofNode, viewers := facts.ByNode(ofService[service])
+	for service, ofNode := range observed {
 		var all []facts.Span
-		for _, viewer := range viewers {
+		for viewer := range ofNode {
 			var own []facts.Span
 			for _, node := range m.Nodes {
 				a, b := ofNode[viewer], ofNode[node]
@@ -152,7 +148,7 @@ func Comparable(
 			all = append(all, own...)
 		}
 		all = facts.Joined(all)
-		for _, key := range history.ListedKeys(ofService[service]) {
+		for _, key := range listedKeys(ofNode) {
 			comparable := func(periods []facts.Span) bool {
 				return slices.ContainsFunc(periods, func(p facts.Span) bool {
 					return slices.ContainsFunc(p.Without(changing[facts.InstanceID{Service: service, Key: key}]),

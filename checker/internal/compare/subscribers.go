@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -63,10 +64,9 @@ func Subscribers(in history.Input, limit time.Duration) *SubscriberComparison {
 		}
 	}
 	for _, ephemeral := range []bool{true, false} {
-		r := in.Record(ephemeral)
-		observed, services := facts.ByService(slices.DeleteFunc(r.Observed(), (*facts.View).Pushed))
-		writing := changingTimes(r.Actions, 0)
-		for _, service := range services {
+		observed := m.Observed(ephemeral).Where(func(v *facts.View) bool { return !v.Pushed() })
+		writing := changingTimes(in.Record(ephemeral).Actions, 0)
+		for _, service := range observed.Services() {
 			subscriptions := slices.DeleteFunc(slices.Clone(in.Subscriptions()), func(s *history.Subscription) bool {
 				return s.Service != service || s.Ephemeral != ephemeral || s.Span.Length() <= limit
 			})
@@ -88,16 +88,15 @@ func (c *SubscriberComparison) Unconfirmed() int { return len(c.differed) - len(
 
 // compareService compares the subscriptions of one service with the observers' lists of it.
 func (c *SubscriberComparison) compareService(
-	subscriptions []*history.Subscription, observed []*facts.View, writing map[facts.InstanceID][]facts.Span,
+	subscriptions []*history.Subscription, polls map[string][]*facts.View, writing map[facts.InstanceID][]facts.Span,
 ) {
-	changes, _ := changesByNode(observed)
-	polls, _ := facts.ByNode(observed)
-	views := slices.Clone(observed)
+	changes := changesByNode(polls)
+	views := slices.Concat(slices.Collect(maps.Values(changes))...)
 	for _, s := range subscriptions {
 		views = append(views, s.Pushes...)
 	}
 	for _, key := range history.ListedKeys(views) {
-		id := facts.InstanceID{Service: observed[0].Service, Key: key}
+		id := facts.InstanceID{Service: subscriptions[0].Service, Key: key}
 		i := polledInstance{id, polls, changes, writing[id], map[string][]facts.Span{}}
 		if len(c.groups.Nodes) > 1 {
 			for _, node := range c.groups.Nodes {
@@ -231,9 +230,9 @@ func healthInDoubt(m *allowed.Model, s *history.Subscription) (doubts []facts.Sp
 			senders = reach.SetOf(node)
 		}
 		read := allowed.Reading{Span: facts.Span{From: m.ReplicatedBefore(held.From), To: held.To},
-			Shows: func(write facts.Action) bool {
+			Shows: func(write *facts.Action) bool {
 				return !slices.ContainsFunc(m.NamesOf(senders), func(node string) bool {
-					return !m.MustShow(facts.View{Node: node, Asked: held.From, Answered: held.From}, write, false)
+					return !m.MustShow(facts.View{Node: node, Asked: held.From, Answered: held.From}, *write, false)
 				})
 			}}
 		if len(writes) > 0 && len(m.Services[s.Service].SettingsAt(read)) > 1 {

@@ -9,6 +9,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/compare"
+	"muster/checker/internal/reach"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
@@ -52,7 +53,7 @@ var conditions = map[history.Condition]func(history.Input) string{
 		})
 	},
 	history.ViewsDiffered: func(in history.Input) string {
-		found := compare.Differences(in.Record(true).Observed(), nil, 0, time.Second, history.Look)
+		found := compare.Differences(reach.Of(in).Observed(true), nil, 0, time.Second, history.Look)
 		for _, d := range found {
 			if d.Span.Length() > time.Second {
 				return ""

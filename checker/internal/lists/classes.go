@@ -2,6 +2,7 @@ package lists
 
 import (
 	"slices"
+	"time"
 
 	"muster/checker/facts"
 	"muster/checker/history"
@@ -58,7 +59,7 @@ func situationOf(c *allowed.Check) situation {
 		}
 	}
 	last := history.LastSign(c.Instance.Actions, c.List.Answered)
-	s.recent = last != nil && c.List.Answered <= last.Invoked+c.Instance.Promises.UnhealthyAfter
+	s.recent = c.IsRecent()
 	s.mute = !s.recent || !c.Model.IsAlive(last.Client, c.List.During())
 	switch {
 	case unwritten || last == nil:
@@ -149,37 +150,97 @@ func classify(m *allowed.Model, in history.Input, all *classes, ephemeral bool) 
 	}
 	var checks []allowed.Check
 	for n, v := range views {
-		checks = m.ChecksOf(*v, ephemeral, checks)
 		var reader *reader
 		if n < len(r.Views) {
-			reader = all.readers.next(in, *v, ephemeral)
+			reader = all.readers.next(in, v, ephemeral)
 		}
-		for number := range checks {
-			s := situationOf(&checks[number])
-			found := s.Mismatch(s.States) | reader.follow(s.Check, number)
-			all.expiries.note(s, found)
-			for _, t := range all.tallies {
-				t.add(s, found, reader)
-			}
+		if reader == nil || !reader.last.isRepeatedBy(v) {
+			checks = m.ChecksOf(*v, ephemeral, checks)
+			all.judge(v, checks, reader)
+			continue
+		}
+		reader.last.list.Answered = v.Answered // a step back names the last list before it
+		for i, t := range all.tallies {
+			t.addRight(reader.last.right[i])
 		}
 	}
 }
 
-// add puts a check into its class, if it concerns the property. A mismatch that the property names always does.
-func (t *tally) add(s situation, found allowed.Mismatch, r *reader) {
+// judge counts the checks of a view. Its reader may be nil.
+func (all *classes) judge(v *facts.View, checks []allowed.Check, r *reader) {
+	right := make([]rightChecks, len(all.tallies))
+	isSteady := len(checks) > 0
+	for number := range checks {
+		s := situationOf(&checks[number])
+		found := s.Mismatch(s.States) | r.follow(s.Check, number)
+		isSteady = isSteady && s.Instance.IsEphemeral && found == 0 && s.intent != silent
+		all.expiries.note(s, found)
+		for i, t := range all.tallies {
+			t.add(s, found, r, &right[i])
+		}
+	}
+	for i, t := range all.tallies {
+		t.addRight(right[i])
+	}
+	switch {
+	case r == nil:
+	case isSteady:
+		first := &checks[0]
+		r.last = steadyList{v, first.List, first.Model.SteadyUntil(first.List, checks), right}
+	default:
+		r.last = steadyList{}
+	}
+}
+
+// rightChecks counts the checks of a list that concern a property and do not violate it.
+type rightChecks struct{ constrained, unconstrained, anyHealth int }
+
+func (t *tally) addRight(c rightChecks) {
+	t.Total += c.constrained + c.unconstrained
+	t.Judged += c.constrained
+	t.Unconstrained += c.unconstrained
+	t.AnyHealth += c.anyHealth
+}
+
+// steadyList is a reader's last list, if its checks stand for those of its repeats; see allowed.Model.SteadyUntil.
+type steadyList struct {
+	// view is nil if there is no such list. list is what the reader's positions refer to.
+	view  *facts.View
+	list  *allowed.List
+	until time.Duration
+	// right holds its checks for each tally.
+	right []rightChecks
+}
+
+// isRepeatedBy reports whether the checks stand for those of the reader's next view.
+func (s *steadyList) isRepeatedBy(v *facts.View) bool {
+	first := s.view
+	if first == nil || v.Asked < first.Asked || max(first.Answered, v.Answered) >= s.until {
+		return false
+	}
+	isSameSource := v.Node == first.Node && v.Sender == first.Sender && v.Filter == first.Filter
+	return isSameSource && history.SharedList(v.Listed, first.Listed)
+}
+
+// add puts a check into its class, if it concerns the property. A mismatch that the property names always does. The
+// other checks are counted in right.
+func (t *tally) add(s situation, found allowed.Mismatch, r *reader, right *rightChecks) {
 	if !s.Instance.IsEphemeral && !t.persistent {
 		return
 	}
-	constrained := func() bool { return t.property == verdict.MonotonicReads || s.IsConstrained() }
 	switch {
 	case found != 0 && t.names(s, found):
 		t.addMismatch(s, found, r)
-	case t.concerns(s, r) && t.Count(constrained()):
+	case !t.concerns(s, r):
+	case t.property != verdict.MonotonicReads && !s.IsConstrained():
+		right.unconstrained++
+	default:
+		right.constrained++
 		if s.Entry != nil || t.property == verdict.NoGhost {
 			t.right[s.Instance] = true
 		}
 		if t.judgesHealth && s.Entry != nil && s.recent && !s.IsEarly(s.States, s.Instance.Promises.UnhealthyAfter) {
-			t.AnyHealth++
+			right.anyHealth++
 		}
 		if t.property == verdict.Spread && !t.reduced {
 			t.reduced = !s.Groups.Always(s.List.During(), func(e *reach.Epoch) bool {

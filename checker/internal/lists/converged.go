@@ -61,11 +61,9 @@ func Converged(_ context.Context, in history.Input) verdict.Verdict {
 // concludeConverged counts what could be compared, and words the verdict.
 func concludeConverged(in history.Input, result verdict.Verdict, coverage *conclude.Counter) verdict.Verdict {
 	m, ephemeral := allowed.Of(in), in.Record(true)
-	times, observed := m.Times, ephemeral.Observed()
+	times, observed := m.Times, m.Observed(true)
 	instances, afterFaults, listed := compare.Comparable(m, observed, ephemeral.Actions, coverage)
-	observed = slices.DeleteFunc(observed, func(v *facts.View) bool {
-		return v.Asked < min(times.HealedAt, times.SettledAt)
-	})
+	observed = observed.Since(min(times.HealedAt, times.SettledAt))
 	ending := cmp.Or(reach.Unobserved(in, observed, times.SettledAt), reach.Unsettled(in, times.SettledAt))
 	switch {
 	case ending.Exists():

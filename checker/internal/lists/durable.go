@@ -133,9 +133,7 @@ func (a *durableAudit) addMismatch(c *allowed.Check, strict, owed allowed.Horizo
 func (a *durableAudit) checkAgreement(in history.Input) {
 	persistent := in.Record(false)
 	agreed, g := reach.TimesOf(in).AgreedAt, reach.Of(in)
-	observed := slices.DeleteFunc(persistent.Observed(), func(v *facts.View) bool {
-		return v.Asked < agreed || !g.IsFromMajority(*v)
-	})
+	observed := g.Observed(false).Since(agreed).Where(func(v *facts.View) bool { return g.IsFromMajority(*v) })
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
 	stalled := tolerance.DurableAgreement.For(in, "instance")
@@ -207,14 +205,14 @@ func (a *durableAudit) word(in history.Input, result verdict.Verdict) verdict.Ve
 func seenInTheEnd(
 	in history.Input, t reach.Times, writes map[facts.InstanceID][]facts.Action, ids []facts.InstanceID,
 ) (seen int, unheard conclude.Doubt) {
-	observed, _ := facts.ByService(in.Record(false).Observed())
 	for _, id := range ids {
 		if !slices.ContainsFunc(writes[id], facts.Action.Acknowledged) {
 			continue
 		}
 		last := slices.MaxFunc(writes[id], func(a, b facts.Action) int { return cmp.Compare(a.Returned, b.Returned) })
 		from := max(t.AgreedAt, last.Returned+in.Bounds.Sync)
-		switch why := reach.Unobserved(in, observed[id.Service], from); {
+		observed := facts.Observations{id.Service: reach.Of(in).Observed(false)[id.Service]}
+		switch why := reach.Unobserved(in, observed, from); {
 		case !why.Exists():
 			seen++
 		case !unheard.Exists() && from+in.Bounds.Sync <= t.End:

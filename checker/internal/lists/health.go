@@ -31,7 +31,7 @@ func healthDifferences(in history.Input) (all []compare.Difference) {
 			observed = append(observed, v)
 		}
 	}
-	for _, d := range compare.Differences(observed, nil, 0, in.Bounds.Sync, history.Look) {
+	for _, d := range compare.Differences(facts.ObservationsOf(observed), nil, 0, in.Bounds.Sync, history.Look) {
 		if !d.InHealth || d.Span.Length() <= in.Bounds.Sync {
 			continue
 		}
@@ -56,7 +56,7 @@ func healthChanges(in history.Input, d compare.Difference) (changes []facts.Span
 	for _, a := range in.Record(false).Actions {
 		add(a.ID, a.Invoked, a.Returned)
 	}
-	for _, s := range history.ServersOf(in, in.Record(false)) {
+	for _, s := range history.ServersOf(in) {
 		for _, state := range slices.Concat(s.Up, s.Down) {
 			add(s.ID, state.From, state.From)
 		}

@@ -46,6 +46,7 @@ type readerID struct {
 type reader struct {
 	*readers
 	instances []position
+	last      steadyList
 	// why describes the last step back.
 	why string
 }
@@ -61,7 +62,7 @@ type position struct {
 }
 
 // next returns the reader of a client's next view.
-func (all *readers) next(in history.Input, v facts.View, ephemeral bool) *reader {
+func (all *readers) next(in history.Input, v *facts.View, ephemeral bool) *reader {
 	if all.all == nil {
 		all.all, all.nodes = map[readerID]*reader{}, map[readerID]string{}
 	}
@@ -72,10 +73,12 @@ func (all *readers) next(in history.Input, v facts.View, ephemeral bool) *reader
 		all.moves++
 	}
 	all.nodes[client] = v.Node
-	if all.all[id] == nil {
-		all.all[id] = &reader{readers: all}
+	r := all.all[id]
+	if r == nil {
+		r = &reader{readers: all}
+		all.all[id] = r
 	}
-	return all.all[id]
+	return r
 }
 
 // follow advances a reader, which may be nil, by the check with a number in its list. A change needs a write of the new

@@ -146,7 +146,7 @@ type probes struct {
 func probesOf(in history.Input) probes {
 	m := allowed.Of(in)
 	p := probes{
-		Groups: m.Groups, servers: history.ServersOf(in, in.Record(false)), listed: map[facts.InstanceID][]facts.Span{},
+		Groups: m.Groups, servers: history.ServersOf(in), listed: map[facts.InstanceID][]facts.Span{},
 		stable: m.Periods((*reach.Epoch).HasStableMajority),
 	}
 	for _, s := range p.servers {
@@ -160,12 +160,9 @@ func probesOf(in history.Input) probes {
 
 // judges returns the span that contains a view, if the registry has had longer than within to notice it.
 func (p probes) judges(v facts.View, spans []facts.Span, id facts.InstanceID, within time.Duration) (facts.Span, bool) {
-	if !facts.Within(p.listed[id], v.Asked, v.Answered) {
-		return facts.Span{}, false
-	}
 	for _, s := range spans {
-		containsView := s.From < v.Asked && v.Answered < s.To
-		if containsView && v.Asked > p.Latest(p.checkedSince(v, id, s), within) {
+		isListedThen := s.From < v.Asked && v.Answered < s.To && facts.Within(p.listed[id], v.Asked, v.Answered)
+		if isListedThen && v.Asked > p.Latest(p.checkedSince(v, id, s), within) {
 			return s, true
 		}
 	}
@@ -181,10 +178,10 @@ func (p probes) checkedSince(v facts.View, id facts.InstanceID, state facts.Span
 // server must certainly be up.
 func (p probes) unprotected(s history.Server, v facts.View) bool {
 	for _, other := range p.servers {
-		if other.ID.Service != s.ID.Service || other.ID == s.ID || v.Entry(other.ID.Key) == nil {
+		if other.ID.Service != s.ID.Service || other.ID == s.ID {
 			continue
 		}
-		if _, isUp := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp); isUp {
+		if _, isUp := p.judges(v, other.Up, other.ID, p.Bounds.ProbedUp); isUp && v.Entry(other.ID.Key) != nil {
 			return true
 		}
 	}

@@ -49,7 +49,7 @@ func judgeChecks(
 				"than %s", words.Bound(in.Bounds.UnhealthyAfter)))
 	}
 	if v.Property == verdict.NoLoss || v.Property == verdict.NoGhost {
-		v = conclude.Without(v, reach.Unobserved(in, in.Record(true).Observed(), reach.TimesOf(in).SettledAt))
+		v = conclude.Without(v, reach.Unobserved(in, reach.Of(in).Observed(true), reach.TimesOf(in).SettledAt))
 	}
 	return t.AddTo(t.late.AddTo(t.excused.AddTo(v)))
 }

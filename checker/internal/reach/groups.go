@@ -52,6 +52,8 @@ type Groups struct {
 	Load model.Load
 	// HasAccounts is set if the cluster has accounts.
 	HasAccounts bool
+	// observed holds the results of Observed.
+	observed map[bool]facts.Observations
 	// Pollers holds the subscribers. PushLease is how long a node pushes to one after its last poll.
 	Pollers   map[facts.Place]Poller
 	PushLease time.Duration
@@ -99,6 +101,10 @@ func newGroups(in history.Input) *Groups {
 	if slices.ContainsFunc(in.Plan.Injections, run.Injection.Harms) {
 		g.markGaps(in.Record(true).Views)
 		g.markGaps(in.Record(false).Views)
+	}
+	g.observed = map[bool]facts.Observations{
+		true:  facts.ObservationsOf(in.Record(true).Observed()),
+		false: facts.ObservationsOf(in.Record(false).Observed()),
 	}
 	g.slowSetUps = ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips)
 	g.findFailedSetUps(in.History)
@@ -181,6 +187,9 @@ func groupsFor(in history.Input, of protocol) *Groups {
 	}
 	return g
 }
+
+// Observed returns the views of facts.Record.Observed, with their gaps marked. The caller must not change them.
+func (g *Groups) Observed(ephemeral bool) facts.Observations { return g.observed[ephemeral] }
 
 // At returns the index of the epoch that contains a moment.
 func (g *Groups) At(moment time.Duration) int {

@@ -82,46 +82,48 @@ func (g *Groups) knowledge(d delivery, last int) []NodeSet {
 
 // MustShow reports whether a view must show an acknowledged write, or one that followed it.
 func (g *Groups) MustShow(v facts.View, write facts.Action, ephemeral bool) bool {
-	if !ephemeral {
-		return g.committedBefore(write, g.Horizon(v), v.Asked)
+	shows, _ := g.ShownBy(g.Origins(v), v.During(), ephemeral)
+	return shows(&write)
+}
+
+// ShownBy returns MustShow for a view with some origins and a period. That is false for all writes that were sent from
+// horizon on.
+func (g *Groups) ShownBy(
+	origins NodeSet, period facts.Span, ephemeral bool,
+) (shows func(*facts.Action) bool, horizon time.Duration) {
+	if !ephemeral || origins.Empty() {
+		horizon := g.horizonOf(origins, period)
+		return func(write *facts.Action) bool { return g.committedBefore(write, horizon, period.From) }, horizon
 	}
-	due := g.Due(write)
+	return func(write *facts.Action) bool { return g.mustKnow(origins, period, write) }, period.From
+}
+
+// mustKnow reports whether some nodes must know an ephemeral write throughout a period.
+func (g *Groups) mustKnow(nodes NodeSet, period facts.Span, write *facts.Action) bool {
+	due := g.Due(*write)
 	switch {
-	case !write.Acknowledged() || due >= v.Asked:
+	case !write.Acknowledged() || due >= period.From:
 		return false
-	case g.IsComplete(v):
+	case g.IsComplete(nodes, period):
 		return true
 	}
-	origins := g.Origins(v)
-	if origins.Empty() {
-		return false
-	}
-	d := delivery{holders: g.Holders(write), informedNodes: g.informedOf(write, due), dueEpoch: g.At(due)}
-	for _, known := range g.knowledge(d, g.At(v.Answered))[g.At(v.Asked)-d.dueEpoch:] {
-		if !known.Contains(origins) {
+	d := delivery{holders: g.Holders(*write), informedNodes: g.informedOf(*write, due), dueEpoch: g.At(due)}
+	for _, known := range g.knowledge(d, g.At(period.To))[g.At(period.From)-d.dueEpoch:] {
+		if !known.Contains(nodes) {
 			return false
 		}
 	}
 	return true
 }
 
-// ShownBy returns MustShow for one view. It is faster for many writes.
-func (g *Groups) ShownBy(v facts.View, ephemeral bool) func(facts.Action) bool {
-	if ephemeral {
-		return func(write facts.Action) bool { return g.MustShow(v, write, true) }
-	}
-	horizon := g.Horizon(v)
-	return func(write facts.Action) bool { return g.committedBefore(write, horizon, v.Asked) }
-}
-
 // committedBefore reports whether a write was acknowledged before a view's horizon, and due before its request.
-func (g *Groups) committedBefore(write facts.Action, horizon, asked time.Duration) bool {
-	return write.Acknowledged() && write.Returned < horizon && g.Due(write) < asked
+func (g *Groups) committedBefore(write *facts.Action, horizon, asked time.Duration) bool {
+	return write.Acknowledged() && write.Returned < horizon && g.Due(*write) < asked
 }
 
-// IsComplete reports whether a view must show every write that is due.
-func (g *Groups) IsComplete(v facts.View) bool {
-	return g.Always(v.During(), (*Epoch).IsComplete) && !g.Origins(v).Empty()
+// IsComplete reports whether a view with some origins and a period must show every write that is due.
+func (g *Groups) IsComplete(origins NodeSet, period facts.Span) bool {
+	return !origins.Empty() && g.Always(period, (*Epoch).IsComplete)
 }
 
 // Horizon returns the time before which a view must show all acknowledged persistent writes; 0 if it need show none.
@@ -133,20 +135,22 @@ func (g *Groups) IsComplete(v facts.View) bool {
 //	n1 is killed        |<- Elect ->|
 //	n2 is elected                 ^<- Sync ->|
 //	list at n3                        [-]      [-]  only the second must show it
-func (g *Groups) Horizon(v facts.View) time.Duration {
-	horizon := g.ReplicatedBefore(v.Asked)
-	origins := g.Origins(v)
+func (g *Groups) Horizon(v facts.View) time.Duration { return g.horizonOf(g.Origins(v), v.During()) }
+
+// horizonOf returns the horizon of a view with some origins and a period.
+func (g *Groups) horizonOf(origins NodeSet, period facts.Span) time.Duration {
 	if origins.Empty() {
 		return 0
 	}
-	period := v.During()
+	horizon := g.ReplicatedBefore(period.From)
 	if next, _ := slices.BinarySearch(g.electionTimes, horizon); next < len(g.electionTimes) &&
-		g.electionTimes[next] <= v.Answered {
+		g.electionTimes[next] <= period.To {
 		period.From = horizon
 	}
-	for _, e := range g.During(period) {
-		for node := range origins.Minus(e.Majority).All() {
-			horizon = min(horizon, e.horizons[node])
+	epochs := g.During(period)
+	for i := range epochs {
+		for node := range origins.Minus(epochs[i].Majority).All() {
+			horizon = min(horizon, epochs[i].horizons[node])
 		}
 	}
 	return horizon

@@ -50,7 +50,6 @@ type Poller struct {
 // subscriber's wrong empty list excuses nothing for long.
 func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 	all := map[facts.Place]Poller{}
-	observed, _ := facts.ByService(slices.Concat(in.Record(true).Observed(), in.Record(false).Observed()))
 	type selection struct {
 		service model.Service
 		filter  model.Filter
@@ -82,7 +81,7 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 				continue
 			}
 			if vacant[of] == nil {
-				vacant[of] = emptyAtNodes(observed[s.Service], s.Filter)
+				vacant[of] = g.emptyAtNodes(s.Service, s.Filter)
 			}
 			unseen := facts.Span{From: push.Answered, To: push.Answered + g.Load.ObserveInterval + g.Bounds.Sync}
 			held := facts.Span{From: max(push.Answered, subscribed+firstPoll), To: s.Until(i)}
@@ -133,16 +132,23 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 }
 
 // emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.
-func emptyAtNodes(observed []*facts.View, filter model.Filter) []facts.Span {
-	ofNode, nodes := facts.ByNode(slices.DeleteFunc(slices.Clone(observed), (*facts.View).Pushed))
-	if len(nodes) == 0 {
+func (g *Groups) emptyAtNodes(service model.Service, filter model.Filter) []facts.Span {
+	ofNode := map[string][]*facts.View{}
+	for _, observed := range []facts.Observations{g.Observed(true), g.Observed(false)} {
+		for viewer, views := range observed[service] {
+			if !views[0].Pushed() {
+				ofNode[viewer] = append(ofNode[viewer], views...)
+			}
+		}
+	}
+	if len(ofNode) == 0 {
 		return []facts.Span{{To: facts.Never}}
 	}
 	var all []facts.Span
-	for _, node := range nodes {
+	for _, views := range ofNode {
 		since := time.Duration(0)
 		empty := true
-		for _, v := range ofNode[node] {
+		for _, v := range views {
 			was := empty
 			empty = !slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return filter.Includes(i.Cluster) })
 			if was || empty || v.Resumes {

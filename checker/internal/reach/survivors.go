@@ -9,7 +9,6 @@ import (
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
 	"muster/checker/verdict"
-	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
 )
@@ -161,15 +160,8 @@ func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injecti
 
 // Unobserved explains which node was observed too little since from. There is no doubt if every node listed every
 // observed service at least twice. A single list cannot show lasting agreement.
-func Unobserved(in history.Input, observed []*facts.View, from time.Duration) conclude.Doubt {
-	looks := map[facts.Place]int{}
-	services := map[model.Service]bool{}
-	for _, v := range observed {
-		if v.Asked >= from {
-			looks[facts.Place{Service: v.Service, Node: v.Node}]++
-			services[v.Service] = true
-		}
-	}
+func Unobserved(in history.Input, observed facts.Observations, from time.Duration) conclude.Doubt {
+	observed = observed.Since(from)
 	if len(in.LastMembers()) == 0 {
 		return conclude.Doubtf(verdict.CauseUnobserved, "the run names no nodes")
 	}
@@ -188,12 +180,13 @@ func Unobserved(in history.Input, observed []*facts.View, from time.Duration) co
 		}
 		return cmp.Or(Unsettled(in, from), conclude.Doubtf(verdict.CauseUnobserved, reason, arguments...))
 	}
-	if len(services) == 0 {
+	if len(observed) == 0 {
 		return missed("no observer listed a relevant service after %s", words.Seconds(from))
 	}
-	for _, service := range facts.SortedKeys(services, model.Service.Compare) {
-		for _, node := range Survivors(in) {
-			if n := looks[facts.Place{Service: service, Node: node}]; n < 2 {
+	survivors := Survivors(in)
+	for _, service := range observed.Services() {
+		for _, node := range survivors {
+			if n := len(observed[service][node]); n < 2 {
 				return missed("%s listed %s to its observer %s after %s; at least 2 lists are needed",
 					node, service, words.Counted(n, "time"), words.Seconds(from))
 			}
