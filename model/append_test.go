@@ -44,7 +44,7 @@ func TestAppendedRecordsAreAsEncoded(t *testing.T) {
 		"read": {Client: "p1", Op: 8, Phase: Invoke, Call: Query, Read: ReadLinearizable},
 		"listed": {
 			Client: "p1", Op: 8, Phase: OK, Call: Query, Status: 200, Instances: []Instance{instance, heavy, {}},
-			Skipped: []Instance{heavy, instance},
+			Skipped: []Instance{heavy, instance}, Unchanged: []Service{service, service},
 		},
 		"none":   {Client: "p1", Op: 8, Phase: OK, Call: Query, Status: 200, Instances: []Instance{}},
 		"failed": {Client: "p1", Op: 8, Phase: Unknown, Call: Query, Error: `status 500: "<html>"`},

@@ -192,14 +192,25 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 		if late >= facts.Noticeable && !step.AfterWrite && !e.scenario.IsBuiltIn() {
 			e.plan.Injections[done].Late = late
 		}
-		if err := e.writeState(); err != nil {
-			return err
+		e.unsavedSteps++
+		if e.isSaveDue() {
+			if err := e.writeState(); err != nil {
+				return err
+			}
 		}
 	}
 	if e.hasApplications() {
 		return e.advanceTo(ctx, finished, until)
 	}
 	return e.advance(ctx, until)
+}
+
+// isSaveDue reports whether the steps so far must be written now. Writing all steps after each would cost their square,
+// so a simulated run, which can be repeated, lets a share of them wait.
+func (e *Execution) isSaveDue() bool {
+	const waitingShare = 16
+	done := len(e.plan.Injections)
+	return done == len(e.scenario.Plan) || e.unsavedSteps > done/waitingShare || e.stage.Name() != StageSimulated
 }
 
 // Option names in run.json for a fault's description and its drawn time.
@@ -254,8 +265,10 @@ func (e *Execution) advance(ctx context.Context, until time.Duration) error {
 		if err := e.toggle(ctx); err != nil {
 			return fmt.Errorf("at %v: %w", e.stage.Now(), err)
 		}
-		if err := e.recorder.flush(); err != nil {
-			return fmt.Errorf("at %v: run folder: %w", e.stage.Now(), err)
+		if e.unsavedSteps == 0 { // the folder of a killed run must not have the effects of a fault without the fault
+			if err := e.recorder.flush(); err != nil {
+				return fmt.Errorf("at %v: run folder: %w", e.stage.Now(), err)
+			}
 		}
 		if err := e.died(); err != nil {
 			return err
@@ -414,6 +427,7 @@ func (e *Execution) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (e *Execution) writeState() error {
+	e.unsavedSteps = 0
 	if e.folder == NoFolder {
 		return nil
 	}

@@ -35,6 +35,8 @@ type Execution struct {
 	run        run.Run
 	// plan has a record for each step done so far. Step n is at index n-1.
 	plan run.Plan
+	// unsavedSteps counts the last of those that plan.json lacks.
+	unsavedSteps int
 	// seen counts the program exits already checked.
 	seen int
 	// flapping holds the intermittent cuts in force.
@@ -117,6 +119,9 @@ func (e *Execution) Next() (time.Duration, bool) {
 func (e *Execution) To(ctx context.Context, until time.Duration) error {
 	if e.interruption == nil {
 		e.interruption = e.runUntil(ctx, min(until, e.longest()))
+	}
+	if e.interruption == nil && e.unsavedSteps > 0 { // a fork or a checkpoint may follow
+		e.interruption = e.writeState()
 	}
 	return e.interruption
 }

@@ -18,10 +18,10 @@ import (
 	"muster/model/runfiles"
 )
 
-// lineWriter appends JSON lines to a file. Flushed lines stay readable if the run is killed.
+// lineWriter appends JSON lines to a file. Lines reach it only when they are flushed.
 type lineWriter struct {
 	file     *os.File
-	buffered *bufio.Writer
+	buffered bytes.Buffer
 	encoder  *json.Encoder
 	// lines counts the run's lines, including lines before a checkpoint that were not copied.
 	lines int
@@ -35,8 +35,8 @@ func newLineWriter(path string) (*lineWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &lineWriter{file: file, buffered: bufio.NewWriterSize(file, 1<<16)}
-	w.encoder = json.NewEncoder(w.buffered)
+	w := &lineWriter{file: file}
+	w.encoder = json.NewEncoder(&w.buffered)
 	w.encoder.SetEscapeHTML(false)
 	return w, nil
 }
@@ -53,12 +53,10 @@ func (w *lineWriter) write(value any) error {
 func (w *lineWriter) writeRecord(record model.Record) error {
 	w.lines++
 	line, err := record.AppendJSON(w.buffered.AvailableBuffer())
-	if err == nil {
-		_, err = w.buffered.Write(append(line, '\n'))
-	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", w.file.Name(), err)
 	}
+	w.buffered.Write(append(line, '\n'))
 	return nil
 }
 
@@ -81,7 +79,10 @@ func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
 		return err
 	}
 	defer file.Close()
-	rest := bufio.NewReader(file)
+	rest, copied := bufio.NewReader(file), bufio.NewWriterSize(w.file, 1<<16)
+	if err := w.flush(); err != nil {
+		return err
+	}
 	for number := range lines {
 		line, err := rest.ReadBytes('\n')
 		if err != nil {
@@ -90,16 +91,19 @@ func (w *lineWriter) follow(past run.Folder, name string, lines int) error {
 		if number < has {
 			continue
 		}
-		if _, err := w.buffered.Write(line); err != nil {
+		if _, err := copied.Write(line); err != nil {
 			return err
 		}
 	}
-	return nil
+	return copied.Flush()
 }
 
-func (w *lineWriter) flush() error { return w.buffered.Flush() }
+func (w *lineWriter) flush() error {
+	_, err := w.buffered.WriteTo(w.file)
+	return err
+}
 
-func (w *lineWriter) close() error { return errors.Join(w.buffered.Flush(), w.file.Close()) }
+func (w *lineWriter) close() error { return errors.Join(w.flush(), w.file.Close()) }
 
 // largeHistory is the size in bytes from which a finished history is compressed.
 const largeHistory = 128 << 20

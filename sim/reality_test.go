@@ -30,6 +30,7 @@ var realities = []struct {
 }{
 	{"clock", nil},
 	{"timers", nil},
+	{"selects", nil},
 	{"context", nil},
 	{"deadlines", nil},
 	{"yield collect", nil},

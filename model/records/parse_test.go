@@ -2,6 +2,7 @@ package records
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +28,8 @@ func usualRecords() []model.Record {
 		{Filter: model.Filter{HealthyOnly: true}},
 		{Phase: model.OK, Call: model.Query, Status: 200, Instances: []model.Instance{plain, heavy, odd, heavy, odd}},
 		{Phase: model.OK, Call: model.Query, Instances: []model.Instance{}},
+		{Phase: model.OK, Call: model.Observe, Unchanged: slices.Repeat([]model.Service{{
+			Namespace: "n", Group: "g", Name: "é\""}}, 2)},
 		{Phase: model.OK, Call: model.ListServices, Names: []string{"a", "b"}},
 		{Phase: model.Unknown, Status: 500, Error: `status 500: "<html>"`},
 	}

@@ -157,6 +157,7 @@ func TestQuestions(t *testing.T) {
 // A registry that never drops the dead, or brings them back, does not look like one that was not measured.
 func TestTheDeadThatStayOrReturn(t *testing.T) {
 	for lists, want := range map[string]string{ // a second each: x lists the instance, r is its client's return
+		"x===":  "still listed at the end, after 4.0 s", // = is a poll of another service
 		"xx..":  nothing,
 		".x..":  nothing,
 		"xxxx":  "still listed at the end, after 4.0 s",
@@ -171,6 +172,9 @@ func TestTheDeadThatStayOrReturn(t *testing.T) {
 			switch mark {
 			case '.':
 				list[1].Instances = nil
+			case '=':
+				list[1].Instances, list[1].Unchanged = nil, []model.Service{list[0].Service}
+				list[0].Service.Name = "other"
 			case 'r':
 				list = []model.Record{{T: list[0].T, Client: "a", Phase: model.Event, Call: model.ClientResumed}}
 			}

@@ -31,6 +31,7 @@ var programs = map[string]func(){
 	"paths":   paths,
 	"pipes":   pipes,
 	"process": process,
+	"selects": selects,
 	"signals": signals,
 	"stream":  streams,
 	"tcp":     connections,
