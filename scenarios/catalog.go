@@ -70,13 +70,18 @@ var tightBounds = history.Bounds{Converge: 15 * time.Second}
 // seeds. Omitted fields default to three nodes, the usual load and the verdicts of a correct registry. Each part of
 // the claim needs a row in tools/patches/blunt/claims.txt.
 func Catalog() []Scenario {
-	all := slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
-		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
-		standingScenarios(), operationScenarios(), drawnScenarios())
+	all := bareCatalog()
 	for i := range all {
 		all[i] = withDefaults(all[i])
 	}
 	return all
+}
+
+// bareCatalog returns the scenarios without their defaults, which take far longer to derive.
+func bareCatalog() []Scenario {
+	return slices.Concat(everydayScenarios(), networkScenarios(), clockScenarios(), machineScenarios(), diskScenarios(),
+		clientScenarios(), varietyScenarios(), replicationScenarios(), recoveryScenarios(), incidentScenarios(),
+		standingScenarios(), operationScenarios(), drawnScenarios())
 }
 
 // withDefaults fills in the catalog's defaults: three nacos2 nodes, defaultLoad, expectCorrect and the schedule.
@@ -291,7 +296,13 @@ func withLocalReads(load model.Load) model.Load {
 // Find returns the catalog's scenario with a name. If there is none, the error suggests similar names.
 func Find(name string) (Scenario, error) {
 	var names []string
-	for _, s := range slices.Concat(Entries(), ApplicationCatalog()) {
+	for _, s := range bareCatalog() {
+		if s.Name == name {
+			return withDefaults(s), nil
+		}
+		names = append(names, s.Name)
+	}
+	for _, s := range slices.Concat(familyEntries(), ApplicationCatalog()) {
 		if s.Name == name {
 			return s, nil
 		}

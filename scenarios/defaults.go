@@ -189,7 +189,7 @@ func defaultName(path string, number int) string {
 	if number > 0 {
 		name = strings.TrimPrefix(fmt.Sprintf("%s-%d", name, number), "-")
 	}
-	if inCatalog := func(s Scenario) bool { return s.Name == name }; slices.ContainsFunc(Catalog(), inCatalog) ||
+	if inCatalog := func(s Scenario) bool { return s.Name == name }; slices.ContainsFunc(bareCatalog(), inCatalog) ||
 		!nameForm.MatchString(name) {
 		return strings.TrimSuffix("own-"+name, "-")
 	}

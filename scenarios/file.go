@@ -85,7 +85,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		return nil, cmp.Or(err, errors.New("the file has no scenarios; "+exampleHint))
 	}
 	inCatalog, named := map[string]bool{}, map[string]bool{}
-	for _, s := range Catalog() {
+	for _, s := range bareCatalog() {
 		inCatalog[s.Name] = path != "" && !slices.Contains(unreserved, s.Name)
 	}
 	errs := 0

@@ -124,15 +124,10 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 	if err != nil {
 		return err
 	}
-	execution, start, err := replayer.ReplayTo(ctx, at.Duration, simulated.Options{}, scratch)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, abandon(execution)) }()
-	replay.WarnOfCheckpoints(in.Stderr, start)
 	if in.Checkpoints {
-		times, err := replayer.Checkpoints()
-		if err != nil {
+		err := replayer.SaveCheckpoints(ctx, at.Duration, scratch)
+		times, listErr := replayer.Checkpoints()
+		if err := cmp.Or(err, listErr); err != nil {
 			return err
 		}
 		fmt.Fprintf(in.Stdout, "%d checkpoints up to %s\n", len(times), runs.Seconds(at.Duration))
@@ -140,6 +135,12 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 	if in.Until == nil {
 		return nil
 	}
+	execution, start, err := replayer.ReplayTo(ctx, at.Duration, simulated.Options{}, scratch)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, abandon(execution)) }()
+	replay.WarnOfCheckpoints(in.Stderr, start)
 	stage, ok := execution.Stage().(*simulated.Stage)
 	if !ok {
 		return errors.New("only simulated runs can be inspected")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/bits"
 	"os"
 	"path/filepath"
 	"strings"
@@ -52,8 +53,8 @@ func Replay(
 	return forkedRun, errors.Join(err, past.Abandon(), past.Stage().Close())
 }
 
-// interval is the simulated time between checkpoints. Restoring one takes about 0.5 s, and simulating two seconds under
-// load 0.2 s. Saving a checkpoint of three nodes takes 2 MB and 0.1 s, which about doubles the cost of a run.
+// interval is the simulated time between checkpoints. Restoring one takes about 0.5 s. Saving one of three nodes takes
+// 2 MB and 0.1 s, which is several times as long as simulating the interval.
 const interval = 2 * time.Second
 
 // extension follows the time in a checkpoint's file name: "35s.checkpoint".
@@ -160,7 +161,7 @@ func (r *Replayer) goTo(
 		}
 	}
 	execution.KnownAs(r.folder)
-	err = LeaveCheckpoints(ctx, execution, at, r.folder)
+	err = leaveCheckpoints(ctx, execution, at, r.folder, isNear)
 	if errors.Is(err, errNotSaved) {
 		// The folder is read-only or the disk is full. Continue without checkpoints.
 		err = execution.To(ctx, at)
@@ -174,11 +175,39 @@ func (r *Replayer) goTo(
 // errNotSaved means that a checkpoint could not be written.
 var errNotSaved = errors.New("could not write a checkpoint")
 
-// LeaveCheckpoints advances an execution to until, and saves checkpoints in a run folder on the way.
+// SaveCheckpoints replays the run up to a time, and saves all its checkpoints. The folder into receives the records.
+func (r *Replayer) SaveCheckpoints(ctx context.Context, until time.Duration, into run.Folder) error {
+	execution, err := r.Restart(ctx, Options{}, into)
+	if err != nil {
+		return err
+	}
+	execution.KnownAs(r.folder)
+	return errors.Join(LeaveCheckpoints(ctx, execution, until, r.folder), execution.Abandon(), execution.Stage().Close())
+}
+
+// LeaveCheckpoints advances an execution to until, and saves all checkpoints on the way in a run folder.
 func LeaveCheckpoints(
 	ctx context.Context, execution *scenarios.Execution, until time.Duration, folder run.Folder,
 ) error {
+	return leaveCheckpoints(ctx, execution, until, folder, func(uint64) bool { return true })
+}
+
+// isNear selects the last checkpoint before a moment, and those 8, 64, 512 and so on before that. The next moment that
+// somebody looks at is usually near the last, and all of them would cost several times as much as the replay.
+func isNear(beforeLast uint64) bool {
+	isPowerOfEight := bits.OnesCount64(beforeLast) == 1 && bits.TrailingZeros64(beforeLast)%3 == 0
+	return beforeLast == 0 || isPowerOfEight && beforeLast > 1
+}
+
+// leaveCheckpoints is like LeaveCheckpoints for those that it selects, by how many follow them up to until.
+func leaveCheckpoints(
+	ctx context.Context, execution *scenarios.Execution, until time.Duration, folder run.Folder,
+	selects func(beforeLast uint64) bool,
+) error {
 	for next := (execution.Now()/interval + 1) * interval; next <= until; next += interval {
+		if !selects(uint64((until - next) / interval)) {
+			continue
+		}
 		if err := execution.To(ctx, next); err != nil {
 			return err
 		}

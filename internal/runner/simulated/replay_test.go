@@ -56,8 +56,27 @@ func TestVisitsAreExact(t *testing.T) {
 			require.Equal(t, whole.TraceHash, end(t, execution).TraceHash)
 		}
 	}
+}
+
+func TestAVisitLeavesCheckpointsNearItsMoment(t *testing.T) {
+	slow.Test(t, "it makes several runs")
+	scenario := relatedScenarios()[1]
+	scenario.Lasts = 21 * time.Second
+	original := begin(t, scenario, 3, trace.Normal)
+	end(t, original)
+	replayer, err := simulated.NewReplayer(guests(t), original.Folder())
+	require.NoError(t, err)
+	visit(t, original.Folder(), 21*time.Second)
+	saved, err := replayer.Checkpoints()
+	require.NoError(t, err)
+	require.ElementsMatch(t, []time.Duration{4 * time.Second, 20 * time.Second}, saved)
 	_, start := visit(t, original.Folder(), 9*time.Second)
-	require.Equal(t, 8*time.Second, start.From)
+	require.Equal(t, 4*time.Second, start.From)
+
+	require.NoError(t, replayer.SaveCheckpoints(t.Context(), 21*time.Second, run.Folder(t.TempDir())))
+	saved, err = replayer.Checkpoints()
+	require.NoError(t, err)
+	require.Len(t, saved, 10)
 }
 
 // TestForksFromCheckpoints forks a run, and one of its forks, from boot and from a checkpoint: what is left is the
