@@ -31,8 +31,8 @@ func diskScenarios() []Scenario {
 				Around(injectFrom, injectWithin, FullDisk(Follower, 2_000)),
 				At(28*time.Second, DiskRepair(Victims)),
 				At(29*time.Second, Restart(Victims)), // in case the node exited
-				At(42*time.Second, Kill(All)),
-				At(43*time.Second, Restart(Victims)),
+				At(50*time.Second, Kill(All)),
+				At(51*time.Second, Restart(Victims)),
 			},
 			Bounds: tightBounds,
 		},
