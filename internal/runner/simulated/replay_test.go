@@ -156,6 +156,7 @@ func TestCheckpointsOfNoUse(t *testing.T) {
 	slow.Test(t, "it makes many runs")
 	original := begin(t, short(), 1, trace.Normal)
 	end(t, original)
+	visit(t, original.Folder(), 2500*time.Millisecond)
 	visit(t, original.Folder(), 4500*time.Millisecond)
 	last := original.Folder().Path(run.CheckpointsFolder, "4s.checkpoint")
 	content, err := os.ReadFile(last)
