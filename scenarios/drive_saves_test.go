@@ -28,7 +28,8 @@ func TestAFolderNeverHasRecordsOfAFaultThatItLacks(t *testing.T) {
 			at := time.Second + i*pace
 			scenario.Plan = append(scenario.Plan, At(at, []Fault{Isolate(Node(1)), Heal()}[i%2]))
 			stage.script = append(stage.script,
-				prints(at+1, "w1", 1, `{"client":"c1","phase":"event","call":"resumed"}`), scripted{at + pace - 1, look})
+				prints(at+1, "w1", 1, `{"client":"c1","phase":"event","call":"resumed"}`),
+				scripted{at + pace - 1, look})
 		}
 		scenario.Lasts = (steps + 5) * pace
 		_, err := Drive(t.Context(), stage, resolved(t, scenario, 1), folder)

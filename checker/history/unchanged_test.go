@@ -19,7 +19,8 @@ func TestAnUnchangedListIsSeenAgain(t *testing.T) {
 			Call: model.Observe, Node: node, Service: service, Ephemeral: true,
 		}
 		h.Records = append(h.Records, r)
-		r.T, r.Phase, r.Instances, r.Unchanged = r.T+time.Millisecond, model.OK, []model.Instance{{Port: port}}, unchanged
+		r.T, r.Phase = r.T+time.Millisecond, model.OK
+		r.Instances, r.Unchanged = []model.Instance{{Port: port}}, unchanged
 		h.Records = append(h.Records, r)
 	}
 	poll("n1", a, 1)

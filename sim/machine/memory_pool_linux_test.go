@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"runtime/debug"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -58,4 +60,24 @@ func TestPoolIsBounded(t *testing.T) {
 		pool.put(m)
 	}
 	require.Len(t, pool.spare, maxPooled/largestPooled)
+}
+
+func TestPoolFreesWhatNoProcessNeeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		initial := newInitialImage(make([]byte, pageSize))
+		var pool memoryPool
+		m := newLinearMemory(pageSize)
+		m.Reallocate(pageSize)
+		m.begin(initial)
+		pool.put(m)
+		time.Sleep(pooledFor / 2)
+		m = pool.get(pageSize, initial, pageSize)
+		m.Reallocate(pageSize)
+		pool.put(m)
+		synctest.Sleep(pooledFor - 1)
+		require.Len(t, pool.spare, 1, "it has been used since its first return")
+		synctest.Sleep(1)
+		require.Empty(t, pool.spare)
+		require.Zero(t, pool.size)
+	})
 }

@@ -182,7 +182,8 @@ func (r *Replayer) SaveCheckpoints(ctx context.Context, until time.Duration, int
 		return err
 	}
 	execution.KnownAs(r.folder)
-	return errors.Join(LeaveCheckpoints(ctx, execution, until, r.folder), execution.Abandon(), execution.Stage().Close())
+	err = LeaveCheckpoints(ctx, execution, until, r.folder)
+	return errors.Join(err, execution.Abandon(), execution.Stage().Close())
 }
 
 // LeaveCheckpoints advances an execution to until, and saves all checkpoints on the way in a run folder.
