@@ -206,11 +206,26 @@ func (e *Execution) runUntil(ctx context.Context, until time.Duration) error {
 }
 
 // isSaveDue reports whether the steps so far must be written now. Writing all steps after each would cost their square,
-// so a simulated run, which can be repeated, lets a share of them wait.
+// so a simulated run, which can be repeated, lets a share of them wait for a short time.
 func (e *Execution) isSaveDue() bool {
-	const waitingShare = 16
+	const waitingShare, maxWait = 16, 10 * time.Second
 	done := len(e.plan.Injections)
-	return done == len(e.scenario.Plan) || e.unsavedSteps > done/waitingShare || e.stage.Name() != StageSimulated
+	isOld := e.stage.Now()-e.savedAt > maxWait
+	return isOld || e.unsavedSteps > done/waitingShare || e.stage.Name() != StageSimulated
+}
+
+// flush writes the records so far, unless steps wait. The folder of a killed run must not have the effects of a fault
+// without the fault.
+func (e *Execution) flush() error {
+	if e.unsavedSteps > 0 {
+		if !e.isSaveDue() {
+			return nil
+		}
+		if err := e.writeState(); err != nil {
+			return err
+		}
+	}
+	return e.recorder.flush()
 }
 
 // Option names in run.json for a fault's description and its drawn time.
@@ -265,10 +280,8 @@ func (e *Execution) advance(ctx context.Context, until time.Duration) error {
 		if err := e.toggle(ctx); err != nil {
 			return fmt.Errorf("at %v: %w", e.stage.Now(), err)
 		}
-		if e.unsavedSteps == 0 { // the folder of a killed run must not have the effects of a fault without the fault
-			if err := e.recorder.flush(); err != nil {
-				return fmt.Errorf("at %v: run folder: %w", e.stage.Now(), err)
-			}
+		if err := e.flush(); err != nil {
+			return fmt.Errorf("at %v: run folder: %w", e.stage.Now(), err)
 		}
 		if err := e.died(); err != nil {
 			return err
@@ -427,7 +440,7 @@ func (e *Execution) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (e *Execution) writeState() error {
-	e.unsavedSteps = 0
+	e.unsavedSteps, e.savedAt = 0, e.stage.Now()
 	if e.folder == NoFolder {
 		return nil
 	}

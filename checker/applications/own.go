@@ -26,6 +26,8 @@ type OwnClients struct {
 	// AgreedAt is when the subscriber last had the list of a node, or got a new one. Differs is set if it has not now.
 	AgreedAt time.Duration
 	Differs  bool
+	// Answers holds the digest of each observer's last answer, by its name and the service.
+	Answers map[string]string
 }
 
 func (o *OwnClients) apply(r model.Record) {
@@ -38,15 +40,23 @@ func (o *OwnClients) apply(r model.Record) {
 		}
 	case r.Call == model.Observe && r.Phase == model.OK:
 		o.Polled = true
-		if len(r.Instances) > 0 {
-			o.ListedAt = r.T
+		set(&o.Answers, r.Client+" "+r.Service.String(), digest(r.Instances))
+		for _, service := range append([]model.Service{r.Service}, r.Unchanged...) {
+			o.observe(service, o.Answers[r.Client+" "+service.String()], r.T)
 		}
-		if r.Service != o.Service {
-			return
-		}
-		if o.Differs = digest(r.Instances) != o.Held; !o.Differs {
-			o.AgreedAt = r.T
-		}
+	}
+}
+
+// observe takes the digest of a node's list of a service.
+func (o *OwnClients) observe(service model.Service, listed string, now time.Duration) {
+	if listed != "" {
+		o.ListedAt = now
+	}
+	if service != o.Service {
+		return
+	}
+	if o.Differs = listed != o.Held; !o.Differs {
+		o.AgreedAt = now
 	}
 }
 

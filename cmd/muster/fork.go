@@ -29,7 +29,7 @@ OUT/leader-isolated-seed7-seed8, and so on. OUT also gets an index page and a JU
 forked like any other run.
 
 The original run is repeated from its last checkpoint before the moment, or from the start if it has none (see muster
-replay --checkpoints). On the way, a few checkpoints are saved, the last at that moment.
+replay --checkpoints). On the way, a few checkpoints are saved, the last just before the moment.
 
 ` + verdictExitCodes,
 		Example: `  muster fork runs/leader-isolated-seed7 --at 20s --seeds 50

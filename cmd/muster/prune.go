@@ -11,7 +11,7 @@ func newPruneCommand() *cobra.Command {
 		Use:   "prune RUN_FOLDER...",
 		Short: "Delete the checkpoints of runs",
 		Long: `Deletes the checkpoints that muster replay, muster fork and muster simulate --checkpoints saved in run
-folders. At 2 MB each, checkpoints take most of a folder's space. Nothing is lost, because muster
+folders. At some MB each, checkpoints take most of a folder's space. Nothing is lost, because muster
 recreates them when it needs them. Only the build of muster that saved a checkpoint can use it anyway.
 
 Given a folder of runs, it prunes all of them.`,

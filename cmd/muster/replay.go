@@ -37,7 +37,7 @@ latest output, and the clients' pending operations.
 the default trace.
 
 The first use of --until or --from simulates from the start, unless the run was made with muster simulate --checkpoints.
-It saves a checkpoint of about 2 MB at that moment, and a few before it. After that, the same build of muster starts
+It saves a few checkpoints of some MB each, the last just before the moment. After that, the same build of muster starts
 from the nearest checkpoint. --checkpoints saves one for every two simulated seconds; muster prune deletes them.
 
 The run of a Go test is repeated with go test, always from its start. Run muster in the test's module.

@@ -58,7 +58,7 @@ Runs with the same seed, cluster and load are identical until their first fault,
 This does not affect the results; --alone turns it off.
 
 --checkpoints saves the state of all machines every two simulated seconds, which speeds up the first muster replay
---until or muster fork. It doubles the run time and takes about ten times the disk space.
+--until or muster fork. It takes several times as long, and about ten times the disk space.
 
 The reported speed is simulated seconds per CPU second of the simulating thread. It excludes judging, reports and
 muster's own garbage collection.

@@ -87,7 +87,7 @@ func Answers(base, changed model.History) (all []Answer) {
 	return all
 }
 
-// stream names a client's operations, or its events of one kind for one service.
+// stream names a client's polls of one service, its other operations, or its events of one kind for one service.
 type stream struct {
 	client  string
 	event   model.Call
@@ -106,8 +106,11 @@ var comparedEvents = []model.Call{
 // streamsOf splits a history. An event is an operation with only a completion.
 func streamsOf(h model.History) map[stream][]model.Operation {
 	streams := map[stream][]model.Operation{}
-	for _, o := range h.Operations() {
+	for o := range model.WithRepeats(h.Operations()) {
 		name := stream{client: o.Invoked.Client}
+		if o.Invoked.Call == model.Observe { // the order of a round depends on which lists have changed
+			name.service = o.Invoked.Service
+		}
 		streams[name] = append(streams[name], o)
 	}
 	for _, r := range h.Records {

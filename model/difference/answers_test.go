@@ -92,6 +92,16 @@ func TestDifferingResponses(t *testing.T) {
 
 func TestDifferingStreams(t *testing.T) {
 	empty := func(r *model.Record) { r.Instances = instances() }
+	carts := model.Service{Namespace: "public", Group: "g", Name: "carts"}
+	poll := func(second int, service model.Service, unchanged ...model.Service) []model.Record {
+		records := call("o1", second, func(r *model.Record) { r.Unchanged = unchanged })
+		for i := range records {
+			records[i].Call, records[i].Service = model.Observe, service
+		}
+		return records
+	}
+	emptied := poll(2, orders)
+	emptied[0].Op, emptied[1].Op, emptied[1].Instances = 3, 3, instances()
 	for name, c := range map[string]struct {
 		base, changed model.History
 		want          []string
@@ -109,6 +119,11 @@ func TestDifferingStreams(t *testing.T) {
 				"1s a client's next request comes later: sent at 2.000 s",
 				"4.001s a list lacks an ephemeral instance: 0 instances, without 10.1.0.1:80",
 			},
+		},
+		"a list has changed in one run only": {
+			history(poll(1, orders), poll(2, carts, orders)),
+			history(poll(1, orders), poll(2, carts), emptied),
+			[]string{"2.001s a list lacks an ephemeral instance: 0 instances, without 10.1.0.1:80"},
 		},
 		"a node exits": {
 			history(push(9, 1)), model.History{Header: model.Header{End: 5 * time.Second}},

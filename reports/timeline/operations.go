@@ -14,17 +14,33 @@ import (
 )
 
 // operation is a client's operation or event. For an event both records are the same.
-type operation struct{ invoked, completed *model.Record }
+type operation struct {
+	invoked, completed *model.Record
+	// listing has the service and the instances. For a list that a poll names as unchanged, it is the earlier answer.
+	listing *model.Record
+}
+
+func (o operation) service() model.Service {
+	if o.listing != o.completed {
+		return o.listing.Service
+	}
+	return o.invoked.Service
+}
 
 // withEvents returns the operations of a history with its clients' events between them.
 func withEvents(joined []model.Operation, h model.History) (all []operation) {
+	polls := model.LastPolls{}
 	for i := range h.Records {
 		switch r := &h.Records[i]; r.Phase {
 		case model.Invoke:
-			all, joined = append(all, operation{r, &joined[0].Completed}), joined[1:]
+			o := &joined[0]
+			all, joined = append(all, operation{r, &o.Completed, &o.Completed}), joined[1:]
+			for _, repeated := range polls.Next(o) {
+				all = append(all, operation{r, &o.Completed, repeated})
+			}
 		case model.Event:
 			if !IsOfApplications(*r) {
-				all = append(all, operation{r, r})
+				all = append(all, operation{r, r, r})
 			}
 		}
 	}
@@ -54,7 +70,7 @@ func (t *tables) addOperations(operations []operation) {
 	numbers := map[string]int64{} // client: the number of its last operation
 	for _, o := range operations {
 		asked, answer := o.invoked, o.completed
-		service := serviceName(asked.Service)
+		service := serviceName(o.service())
 		if asked.Data != nil {
 			service = cmp.Or(asked.Data.Store, "store")
 		}
@@ -71,6 +87,9 @@ func (o operation) note() string {
 	var parts []string
 	if o.invoked.Read != "" {
 		parts = append(parts, string(o.invoked.Read)+" read")
+	}
+	if o.listing != o.completed {
+		parts = append(parts, "unchanged, by its digest")
 	}
 	if o.invoked.Repeats != 0 {
 		parts = append(parts, fmt.Sprint("repeats operation ", o.invoked.Repeats))
@@ -110,7 +129,7 @@ func (t *tables) list(service string, o operation) int64 {
 			entries = d.Entries
 		}
 	}
-	if o.completed.Instances == nil && entries == nil {
+	if o.listing.Instances == nil && entries == nil {
 		return none
 	}
 	list, last := []int64{}, int64(0)
@@ -118,8 +137,8 @@ func (t *tables) list(service string, o operation) int64 {
 	add := func(number int64) {
 		list, key, last = append(list, number-last), binary.AppendVarint(key, number-last), number
 	}
-	for i := range o.completed.Instances {
-		add(t.instance(service, &o.completed.Instances[i]))
+	for i := range o.listing.Instances {
+		add(t.instance(service, &o.listing.Instances[i]))
 	}
 	for _, e := range entries {
 		add(t.entry(service, o.invoked.Call, e))

@@ -81,3 +81,22 @@ func TestARunTooLargeKeepsWhatIsNearItsViolation(t *testing.T) {
 	require.Len(t, got.Operations.Columns[0], int((kept[1]-kept[0])/1e6)+1)
 	require.Greater(t, len(got.Operations.Columns[0]), 500)
 }
+
+func TestAnUnchangedListIsShownAsAPoll(t *testing.T) {
+	var r Run
+	a, b := model.Service{Namespace: "n", Group: "g", Name: "a"}, model.Service{Namespace: "n", Group: "g", Name: "b"}
+	for i, answer := range []model.Record{
+		{Service: a, Instances: []model.Instance{{Port: 1}}},
+		{Service: b, Instances: []model.Instance{}, Unchanged: []model.Service{a}},
+	} {
+		asked := model.Record{Client: "o", Op: int64(i + 1), Phase: model.Invoke, Call: model.Observe}
+		asked.Service = answer.Service
+		answer.Client, answer.Op, answer.Phase, answer.Call = "o", asked.Op, model.OK, model.Observe
+		r.History.Records = append(r.History.Records, asked, answer)
+	}
+	r.Operations = r.History.Operations()
+	columns := unpacked(t, r, 1e6).Operations.Columns
+	const service, list = 6, 10
+	require.Equal(t, []int64{0, 1, 0}, columns[list])
+	require.Equal(t, columns[service][0], columns[service][2])
+}

@@ -20,7 +20,7 @@ func (r Run) fewerServices(operations []operation) (rest []operation, kept, all 
 	var services []model.Service
 	instances := map[model.Service]map[model.InstanceKey]bool{}
 	for _, o := range operations {
-		service := o.invoked.Service
+		service := o.service()
 		if service == (model.Service{}) {
 			continue
 		}
@@ -42,10 +42,10 @@ func (r Run) fewerServices(operations []operation) (rest []operation, kept, all 
 	}
 	clients := map[string]bool{}
 	for _, o := range operations {
-		clients[o.invoked.Client] = clients[o.invoked.Client] || shown[o.invoked.Service]
+		clients[o.invoked.Client] = clients[o.invoked.Client] || shown[o.service()]
 	}
 	for _, o := range operations {
-		if service := o.invoked.Service; shown[service] || service == (model.Service{}) && clients[o.invoked.Client] {
+		if service := o.service(); shown[service] || service == (model.Service{}) && clients[o.invoked.Client] {
 			rest = append(rest, o)
 		}
 	}

@@ -45,23 +45,13 @@ type orphan struct {
 // again after dropping it.
 func (i orphan) follow(operations []model.Operation) (stayed time.Duration, cameBack bool) {
 	listedAfter := map[string]time.Duration{} // by node; 0 once it has dropped the instance
-	lists := map[string]bool{}                // whether a node's last answer had it
-	for _, o := range operations {
-		isPolled := o.Invoked.Service == i.service
-		isSeen := isPolled || slices.Contains(o.Completed.Unchanged, i.service)
-		if o.Invoked.Call != model.Observe || o.Completed.Phase != model.OK || !isSeen {
-			continue
-		}
-		if isPolled {
-			lists[o.Invoked.Node] = slices.ContainsFunc(o.Completed.Instances, func(l model.Instance) bool {
-				return l.Address() == i.address
-			})
-		}
-		if o.Invoked.T <= i.died {
+	for o := range model.WithRepeats(operations) {
+		if o.Invoked.Call != model.Observe || o.Completed.Phase != model.OK ||
+			o.Invoked.Service != i.service || o.Invoked.T <= i.died {
 			continue
 		}
 		before, seen := listedAfter[o.Invoked.Node]
-		if lists[o.Invoked.Node] {
+		if slices.ContainsFunc(o.Completed.Instances, func(l model.Instance) bool { return l.Address() == i.address }) {
 			cameBack = cameBack || seen && before == 0
 			listedAfter[o.Invoked.Node] = o.Invoked.T - i.died
 		} else if seen {

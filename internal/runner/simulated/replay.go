@@ -9,6 +9,7 @@ import (
 	"math/bits"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -177,11 +178,21 @@ var errNotSaved = errors.New("could not write a checkpoint")
 
 // SaveCheckpoints replays the run up to a time, and saves all its checkpoints. The folder into receives the records.
 func (r *Replayer) SaveCheckpoints(ctx context.Context, until time.Duration, into run.Folder) error {
-	execution, err := r.Restart(ctx, Options{}, into)
+	saved, err := r.Checkpoints()
 	if err != nil {
 		return err
 	}
-	execution.KnownAs(r.folder)
+	var from time.Duration // all up to here exist
+	if r.before.Fork != nil {
+		from = r.before.Fork.At
+	}
+	for next := from.Truncate(interval) + interval; next <= until && slices.Contains(saved, next); next += interval {
+		from = next
+	}
+	execution, _, err := r.ReplayTo(ctx, from, Options{}, into)
+	if err != nil {
+		return err
+	}
 	err = LeaveCheckpoints(ctx, execution, until, r.folder)
 	return errors.Join(err, execution.Abandon(), execution.Stage().Close())
 }

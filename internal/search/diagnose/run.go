@@ -63,11 +63,15 @@ func NewRun(in checker.Input, outcome Outcome, failure verdict.Verdict) Run {
 	operations := in.History.Operations()
 	add := func(o model.Operation) { r.Calls = append(r.Calls, Call{o.Invoked.Node, o.Invoked.T, o.Completed.T}) }
 	var shownBy model.Operation // zero if no operation showed the failure
-	for _, o := range operations {
-		if o.Invoked.Client == r.Symptom.Client && o.Invoked.Op == r.Symptom.Op {
+	for o := range model.WithRepeats(operations) {
+		isOfService := r.Symptom.Service != nil && *r.Symptom.Service == o.Invoked.Service
+		hasNumber := o.Invoked.Client == r.Symptom.Client && o.Invoked.Op == r.Symptom.Op
+		if hasNumber && (shownBy.Invoked.Client == "" || isOfService) {
 			shownBy, r.Symptom.T = o, max(r.Symptom.T, o.Completed.T)
-			add(o)
 		}
+	}
+	if shownBy.Invoked.Client != "" {
+		add(shownBy)
 	}
 	if r.Symptom.Instance == "" && shownBy.Completed.Instances != nil {
 		r.Symptom.Instance = contradicted(operations, shownBy)

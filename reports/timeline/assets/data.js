@@ -78,7 +78,7 @@ function readRun(tables) {
     kind: "evidence", t, end: t, property: texts[property], text: texts[text], orders: texts[orders],
     node: texts[node], service: run.services.get(texts[service]),
     item: run.services.get(texts[service])?.items.get(texts[name]),
-    op: run.operations.find((op) => number && op.number === number && op.client === texts[client]),
+    op: operationOf(run, texts[client], number, texts[service]),
   }));
   for (const evidence of run.evidence) evidence.item ??= evidence.op?.item;
   run.wrong = rows(tables.wrong, (t, end, node, service, name) =>
@@ -115,6 +115,12 @@ function readOperations(run, tables) {
     }
     return op;
   });
+}
+
+// operationOf returns a client's operation with a number. The lists that a poll names as unchanged share its number.
+function operationOf(run, client, number, service) {
+  const numbered = run.operations.filter((op) => number && op.number === number && op.client === client);
+  return numbered.find((op) => op.service?.name === service) ?? numbered[0];
 }
 
 function readMessages(run, { messages, texts }) {

@@ -62,6 +62,8 @@ func selects() {
 	say("a send that waits is closed", sendUntilClosed())
 	say("values reach stacks that have moved", receiveOnMovedStacks())
 
+	say("a large select leaves no memory behind", keptBySelect() < 1<<20)
+
 	runtime.SetBlockProfileRate(1)
 	select {
 	case <-meeting:
@@ -90,6 +92,22 @@ func even(n int, choose func() int) bool {
 		}
 	}
 	return len(counts) == n
+}
+
+// keptBySelect returns by how many bytes the heap has grown after a select with many cases.
+func keptBySelect() int64 {
+	var before, after runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(time.After(100 * time.Millisecond))}}
+	for range 50_000 {
+		cases = append(cases, reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(make(chan int))})
+	}
+	reflect.Select(cases)
+	runtime.GC()
+	runtime.GC()
+	runtime.ReadMemStats(&after)
+	return int64(after.HeapAlloc) - int64(before.HeapAlloc)
 }
 
 func sendUntilClosed() (panicked any) {

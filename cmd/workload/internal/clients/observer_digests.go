@@ -16,9 +16,14 @@ import (
 
 // observeByDigests is like observeEach, for a node that may have digests.
 func (o *observer) observeByDigests(ctx context.Context, due []model.Service, ephemeral bool) bool {
-	// Each service comes first in its turn, so that right digests cannot hide wrong answers.
-	first := o.rounds % len(due)
-	for due = slices.Concat(due[first:], due[:first]); len(due) > 0; {
+	// Each service of the load comes first in its turn, so that right digests cannot hide wrong answers. Those of the
+	// roll calls stay last, because figures leave out their polls, and a failed first poll is all of its round.
+	ofLoad := slices.IndexFunc(due, func(s model.Service) bool { return model.OfRollCall("", s) })
+	if ofLoad < 0 {
+		ofLoad = len(due)
+	}
+	first := o.rounds % max(ofLoad, 1)
+	for due = slices.Concat(due[first:ofLoad], due[:first], due[ofLoad:]); len(due) > 0; {
 		if !o.hasDigests {
 			return o.observeEach(ctx, due, ephemeral)
 		}

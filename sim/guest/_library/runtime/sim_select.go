@@ -168,8 +168,19 @@ func (c *hchan) queueOf(isSend bool) *waitq {
 	return &c.recvq
 }
 
-// freeSudogs is a list by next. Like the list of free goroutines, it never shrinks.
+// freeSudogs is a list by next.
 var freeSudogs *sudog
+
+//graft:begin machineTrimSudogs clearpools
+
+// machineTrimSudogs leaves a collection all free sudogs but as many as Go keeps for a processor.
+func machineTrimSudogs() {
+	link := &freeSudogs
+	for kept := 0; *link != nil && kept < len(p{}.sudogbuf); kept++ {
+		link = &(*link).next
+	}
+	*link = nil
+}
 
 func acquireSudog() *sudog {
 	s := freeSudogs
