@@ -143,18 +143,25 @@ function readMessages(run, { messages, texts }) {
 }
 
 // followViews goes through the answers to reads, and notes each change in what a node listed. A node is blind from its
-// last answer before an observer got none, to its next answer.
+// last answer before an observer got none, to its next answer. A failed poll ends its round, so two in a row stand for
+// all services.
 function followViews(run) {
+  const failing = new Set();
   for (const op of run.operations.filter(({ call }) => reads(call)).sort((a, b) => a.end - b.end)) {
     const index = run.viewers.indexOf(op.node || ANY);
     const view = op.service?.views[index];
     if (!view) continue;
-    const gap = view.blind.at(-1);
     if (op.outcome === "ok") {
+      const gap = view.blind.at(-1);
       if (gap?.end === Infinity) gap.end = op.end;
+      failing.delete(index);
       takeAnswer(view, index, op);
-    } else if (["observe", "inspect"].includes(op.call) && gap?.end !== Infinity) {
-      view.blind.push({ t: view.answers.at(-1)?.end ?? 0, end: Infinity });
+    } else if (["observe", "inspect"].includes(op.call)) {
+      for (const service of failing.has(index) ? run.services.values() : [op.service]) {
+        const { blind, answers } = service.views[index];
+        if (blind.at(-1)?.end !== Infinity) blind.push({ t: answers.at(-1)?.end ?? 0, end: Infinity });
+      }
+      failing.add(index);
     }
   }
 }
