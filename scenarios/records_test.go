@@ -47,7 +47,7 @@ func readRecords(t *testing.T, folder run.Folder) *records {
 		Input: in, operations: in.History.Operations(), writes: map[namedInstance][]model.Operation{},
 		silences: map[string][][2]time.Duration{},
 	}
-	for _, o := range r.operations {
+	for o := range model.WithRepeats(r.operations) {
 		switch sent := o.Invoked; {
 		case sent.Instance != nil:
 			key := sent.Instance.Key()
