@@ -440,7 +440,8 @@ func (e *Execution) gather(numbers []int, undone bool) {
 
 // writeState writes run.json and plan.json as they stand, so that a run that is killed can still be read.
 func (e *Execution) writeState() error {
-	e.unsavedSteps, e.savedAt = 0, e.stage.Now()
+	e.unsavedSteps = 0
+	e.savedAt = e.stage.Now()
 	if e.folder == NoFolder {
 		return nil
 	}

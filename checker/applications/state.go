@@ -51,7 +51,8 @@ type Node struct {
 // Clone returns a copy that can change on its own. Lists are shared, because they are replaced and never changed.
 func (s State) Clone() State {
 	s.Providers, s.Consumers, s.Nodes = maps.Clone(s.Providers), maps.Clone(s.Consumers), maps.Clone(s.Nodes)
-	s.Open, s.Own.Answers = slices.Clone(s.Open), maps.Clone(s.Own.Answers)
+	s.Open = slices.Clone(s.Open)
+	s.Own.Answers = maps.Clone(s.Own.Answers)
 	return s
 }
 

@@ -35,7 +35,9 @@ func recordOf(operations []*model.Operation, ephemeral bool) facts.Record {
 			for _, service := range o.Completed.Unchanged {
 				if last := lastPolls[poll{v.Client, service}]; last != nil {
 					again := *last
-					again.Op, again.Asked, again.Answered = v.Op, v.Asked, v.Answered
+					again.Op = v.Op
+					again.Asked = v.Asked
+					again.Answered = v.Answered
 					r.Views = append(r.Views, &again)
 				}
 			}

@@ -34,7 +34,8 @@ func withEvents(joined []model.Operation, h model.History) (all []operation) {
 		switch r := &h.Records[i]; r.Phase {
 		case model.Invoke:
 			o := &joined[0]
-			all, joined = append(all, operation{r, &o.Completed, &o.Completed}), joined[1:]
+			joined = joined[1:]
+			all = append(all, operation{r, &o.Completed, &o.Completed})
 			for _, repeated := range polls.Next(o) {
 				all = append(all, operation{r, &o.Completed, repeated})
 			}
