@@ -96,7 +96,8 @@ func TestManualStaysShort(t *testing.T) {
 	size := 0
 	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
 		if err == nil && filepath.Ext(path) == ".md" {
-			size += len(strings.ReplaceAll(readText(t, path), "muster/", "")) // make module lengthens that prefix
+			// make module lengthens the paths of packages, which must not count.
+			size += len(strings.ReplaceAll(readText(t, path), modulePath(t)+"/", "muster/"))
 		}
 		return err
 	}))

@@ -10,10 +10,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/mod/modfile"
 )
 
 // root is the top of the repository. Each test goes there itself: the test cache would miss a move in TestMain.
 const root = "../.."
+
+// modulePath returns the path of the module in the current folder.
+func modulePath(t *testing.T) string { return modfile.ModulePath([]byte(readText(t, "go.mod"))) }
 
 // mentionedPath captures our files and packages in a text: "scenarios/defects_test.go", "catalog_*.go", "sim/trace".
 // It skips muster/…, a failpoint or an import path, and ./…, a user's folder.
@@ -53,7 +57,7 @@ func TestLinesAreShort(t *testing.T) {
 	if err != nil {
 		t.Skip("SKIPPED: run this in a git checkout, with git installed")
 	}
-	if module, err := os.ReadFile("go.mod"); err != nil || strings.Contains(strings.Fields(string(module))[1], "/") {
+	if modulePath(t) != "muster" {
 		t.Skip("SKIPPED: run this before make module, which lengthens the paths in the sources")
 	}
 	unbreakable := regexp.MustCompile(`"[^"]{90,}"|\x60[^\x60]{90,}|\S{90,}`)
