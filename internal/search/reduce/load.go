@@ -2,10 +2,13 @@ package reduce
 
 import (
 	"math"
+	"reflect"
 	"slices"
 	"time"
 
+	"muster/internal/search/cases"
 	"muster/model"
+	"muster/model/minimize"
 	"muster/scenarios"
 )
 
@@ -16,57 +19,53 @@ func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario
 	return s
 }
 
-// withoutKindsOfClients leaves out all clients of a kind.
-func withoutKindsOfClients(s scenarios.Scenario) []scenarios.Scenario {
-	return []scenarios.Scenario{
-		withLoad(s, func(l *model.Load) { l.RollCalls = nil }),
-		withLoad(s, func(l *model.Load) { l.Lulls = nil }),
-		withLoad(s, func(l *model.Load) { ephemeral(l, 0) }),
-		withLoad(s, func(l *model.Load) { persistent(l, 0) }),
-		withLoad(s, func(l *model.Load) { l.Subscribers = 0 }),
-		withLoad(s, func(l *model.Load) { l.Servers, l.Outages, l.ServersAlsoIn = 0, nil, "" }),
-		withLoad(s, func(l *model.Load) { l.Leaving = 0 }),
-		withLoad(s, func(l *model.Load) { l.CompactInterval = 0 }),
-		withLoad(s, func(l *model.Load) { l.Etcd.NewLeases = false }),
-		withLoad(s, func(l *model.Load) { l.StoreFeatures.Transactions, l.StoreFeatures.PastReads = false, false }),
-		withLoad(s, func(l *model.Load) { l.StoreFeatures.DefragmentInterval = 0 }),
-		withLoad(s, func(l *model.Load) { l.StoreFeatures.TransferInterval = 0 }),
-		withLoad(s, func(l *model.Load) { l.StoreFeatures.RemoveAt = 0 }),
-		withLoad(s, func(l *model.Load) { l.StoreFeatures.LoginsAt = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety = model.Variety{Scopes: l.Variety.Scopes} }),
-		withLoad(s, func(l *model.Load) { l.Variety.Scopes = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.CanaryAt = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.Consumers = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.Operators = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.QuietFrom, l.Variety.QuietFor = 0, 0 }),
-		withLoad(s, func(l *model.Load) {
-			l.Variety.Providers, l.Variety.Consumers, l.Variety.Operators, l.Variety.Patches = 0, 0, 0, false
-			l.Variety.Extremes, l.Variety.Lapses = false, false
-		}),
-		withLoad(s, func(l *model.Load) { l.Variety.Rivals, l.Variety.RivalPace = 0, 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.Batchers, l.Variety.Ballast = 0, false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Ballast = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Watchers = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Sparse = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Maintenance = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.Administration = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.NewestAPI = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.GRPCShare = 0 }),
-		withLoad(s, func(l *model.Load) { l.Variety.Retries = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Roaming = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Subscribing = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.SmallChanges = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.FullHeartbeats = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.AlwaysFullHeartbeats = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.DropOlderPushes = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Leases = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Patches = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Omissions = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Extremes = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Lapses = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Repeats = false }),
-		withLoad(s, func(l *model.Load) { l.Variety.Probe = "" }),
+// loadPart is a kind of client or a feature of a load, as the function that removes it.
+type loadPart func(*model.Load)
+
+// restrictions are the features that a load grows without.
+var restrictions = []string{"Basic", "EphemeralOnly", "NoProgress"}
+
+// partsOf returns the parts that a scenario's load has. A part follows those that it needs.
+func partsOf(s scenarios.Scenario) []loadPart {
+	parts := []loadPart{
+		func(l *model.Load) { persistent(l, 0) },
+		func(l *model.Load) { ephemeral(l, 0) },
+		func(l *model.Load) { l.Subscribers = 0 },
+		func(l *model.Load) { l.Servers, l.Outages, l.ServersAlsoIn = 0, nil, "" },
+		func(l *model.Load) { l.Leaving = 0 },
+		func(l *model.Load) { l.CompactInterval = 0 },
+		func(l *model.Load) { l.Etcd.NewLeases = false },
 	}
+	for _, group := range []string{"StoreFeatures", "Variety"} {
+		for field := range reflect.ValueOf(s.Load).FieldByName(group).Fields() {
+			if !slices.Contains(restrictions, field.Name) {
+				parts = append(parts, func(l *model.Load) {
+					reflect.ValueOf(l).Elem().FieldByName(group).FieldByName(field.Name).SetZero()
+				})
+			}
+		}
+	}
+	parts = append(parts, func(l *model.Load) { l.Lulls = nil }, func(l *model.Load) { l.RollCalls = nil })
+	return slices.DeleteFunc(parts, func(p loadPart) bool { return reflect.DeepEqual(withLoad(s, p).Load, s.Load) })
+}
+
+// removeParts removes the parts of the load that the failure does not need.
+func removeParts[R any](s *Shrinker[cases.Setup, R]) {
+	base := cases.Scenario(s.Best.Case)
+	parts := partsOf(base)
+	indexes := make([]int, len(parts))
+	for i := range indexes {
+		indexes[i] = i
+	}
+	Remove(s, indexes, minimize.Without, func(kept []int) cases.Case[cases.Setup] {
+		fewer := base
+		for i, part := range slices.Backward(parts) {
+			if !slices.Contains(kept, i) {
+				fewer = withLoad(fewer, part)
+			}
+		}
+		return cases.Of(fewer, s.Best.Seed)
+	})
 }
 
 // withFewerClients removes some clients of each kind, and their services.

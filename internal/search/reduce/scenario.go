@@ -72,7 +72,7 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	// survives other changes.
 	return s.Reduce(ctx, nil, []func(){
 		shortenLongRun, cutTail,
-		step(withoutKindsOfClients), func() { s.EndSooner(time.Second) }, step(withoutSettings),
+		func() { removeParts(s) }, func() { s.EndSooner(time.Second) }, step(withoutSettings),
 		roundTimes, s.RemoveFaults, removePauses, func() { restoreDefaults(s) }, step(withUsualSnapshots),
 		step(withFewerDefects), s.RemoveTargets, step(withFewerNodes), s.ShortenWaits, step(withFewerClients),
 		step(withOneClientForLonger), step(withFewerOperations), s.WeakenFaults, step(withPlainRoles),

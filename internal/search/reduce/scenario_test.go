@@ -32,6 +32,10 @@ func rich(t *testing.T) scenarios.Scenario {
 	}
 	s.Load.Silences = []model.Silence{{Client: 2, From: 10 * time.Second}, {Client: 5, From: 20 * time.Second}}
 	s.Load.Servers, s.Load.ServersAlsoIn = 2, "staging"
+	s.Load.Variety = model.Variety{
+		Basic: true, Providers: 2, Consumers: 1, Lapses: true, Retries: true, Pace: time.Second,
+		QuietFrom: 5 * time.Second, QuietFor: 5 * time.Second,
+	}
 	return s
 }
 
@@ -88,6 +92,12 @@ func TestSmallest(t *testing.T) {
 				require.Equal(t, 1, s.Load.Silences[0].Client)
 				require.Zero(t, s.Load.OperationsPerSecond)
 				require.Equal(t, 1, s.Cluster.Nodes)
+			},
+		},
+		"a feature with the clients that it needs": {
+			func(s scenarios.Scenario) bool { return s.Load.Variety.Lapses },
+			func(t *testing.T, s scenarios.Scenario) {
+				require.Equal(t, model.Variety{Basic: true, Providers: 1, Lapses: true}, s.Load.Variety)
 			},
 		},
 		"much to do": {
