@@ -66,6 +66,9 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shri
 			s.failure = f
 		}
 	}
+	if !s.shrunk {
+		s.failure.Scenario = cause.Start
+	}
 	built := f.System.Programs.Examining(packageAtFault(f))
 	if r.Guess {
 		probed, err := built.Probed(ctx, r.Packages...)
@@ -130,12 +133,13 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 		if err != nil {
 			return trial{}, err
 		}
+		isFirst := s.first == nil // it is known to have the cause
 		r, err := s.conclude(ctx, running)
 		if err != nil {
 			return trial{}, err
 		}
 		t := s.failure.Trial(c, r.verdict, *s.first, r.delays)
-		if t.Fails {
+		if t.Fails && !isFirst {
 			if t.Fails, _, err = s.cause.KeptIn(ctx, cases.Scenario(c), c.Seed, r.verdict, r.injected); !t.Fails {
 				r.Run = diagnose.Run{} // it neither passes nor has this failure
 			}
@@ -161,7 +165,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	}
 	longer := shrinker.Best.Clone()
 	longer.Phases[0].Lasts += slack
-	if s.key(longer) != "" {
+	if s.key(longer) != "" && more.Load() {
 		t, err := try(ctx, longer)
 		count(t)
 		if err != nil || t.Fails {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/checker/verdict"
 	"muster/cmd/muster/replay"
@@ -107,12 +108,7 @@ func (f Failure) Key(c candidate) string {
 // Trial compares the verdict on a case with the first verdict. recorded holds the delays of the case's run.
 func (f Failure) Trial(c candidate, verdict, first verdict.Verdict, recorded []run.Delay) trial {
 	scenario := cases.Scenario(c)
-	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first)}
-	for i, e := range verdict.Evidence {
-		if i == 0 || e.T < t.At {
-			t.At = e.T
-		}
-	}
+	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first), At: firstShown(verdict)}
 	if !t.Fails || !reduce.Preempts(c) {
 		return t
 	}
@@ -127,6 +123,16 @@ func (f Failure) Trial(c candidate, verdict, first verdict.Verdict, recorded []r
 		}
 	}
 	return t
+}
+
+// firstShown returns the time of a verdict's earliest evidence.
+func firstShown(v verdict.Verdict) (at time.Duration) {
+	for i, e := range v.Evidence {
+		if i == 0 || e.T < at {
+			at = e.T
+		}
+	}
+	return at
 }
 
 // violation returns the verdict on the property that must stay violated.

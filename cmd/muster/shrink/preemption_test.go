@@ -55,7 +55,8 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 		},
 		failure: Failure{Run: before.Run, System: on, Property: verdict.Linearizable},
 	}
-	require.NoError(t, s.shrink(t.Context(), s.failure.first(scenario, injected)))
+	s.failure.Scenario = s.failure.first(scenario, injected)
+	require.NoError(t, s.shrink(t.Context()))
 	t.Log(progress.String(), printed.String())
 	require.Contains(t, printed.String(), "Without its last fault, delay at ")
 	require.NotContains(t, printed.String(), "still violated")

@@ -54,7 +54,7 @@ func (r Request) Run(ctx context.Context) error {
 			fmt.Fprintf(r.Stderr, "there is no control: %v\n", err)
 		}
 	}
-	return s.shrink(ctx, failure.Scenario)
+	return s.shrink(ctx)
 }
 
 // reduction is the search for the smallest scenario that fails as a run did.
@@ -71,13 +71,16 @@ type reduction struct {
 	cpu atomic.Int64
 }
 
-// shrink reduces a scenario and prints the result.
-func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (err error) {
+// shrink reduces the failure and prints the result.
+func (s *reduction) shrink(ctx context.Context) (err error) {
 	if s.main, err = newWorker(s.failure.System, s.failure.Run.Seed); err != nil {
 		return err
 	}
 	defer s.main.close()
-	original, err := s.try(ctx, s.main, scenario)
+	if err := s.findCause(ctx); err != nil {
+		return err
+	}
+	original, err := s.try(ctx, s.main, s.cause.Start)
 	if err != nil {
 		return err
 	}
@@ -86,10 +89,7 @@ func (s *reduction) shrink(ctx context.Context, scenario scenarios.Scenario) (er
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
 			s.failure.Property, describe(first))
 	}
-	if err := s.findCause(ctx); err != nil {
-		return err
-	}
-	smallest, ended := s.smallest(ctx, scenario, first)
+	smallest, ended := s.smallest(ctx, s.cause.Start, first)
 	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended
 	}

@@ -102,7 +102,8 @@ func TestShrink(t *testing.T) {
 				},
 				failure: Failure{Run: before.Run, System: on, Property: c.property},
 			}
-			require.NoError(t, s.shrink(t.Context(), s.failure.first(scenario, injected)))
+			s.failure.Scenario = s.failure.first(scenario, injected)
+			require.NoError(t, s.shrink(t.Context()))
 			t.Log(progress.String(), printed.String())
 			require.Regexp(t, `(?s)^// muster simulate THIS_FILE --seed 1\n.*Violates[\s/]+`+string(c.property),
 				printed.String())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -50,7 +51,9 @@ const causeSeeds, maxCauseSeeds = 3, 6
 func FindCause(
 	ctx context.Context, s scenarios.Scenario, seed uint64, factors Factors, jobs int, rerun Rerun,
 ) (explanation.Cause, error) {
-	a := ablation{ctx: ctx, scenario: s, seeds: []uint64{seed}, jobs: jobs, rerun: rerun}
+	a := ablation{
+		ctx: ctx, scenario: s, seeds: []uint64{seed}, jobs: jobs, rerun: rerun, results: map[string]Recurrence{},
+	}
 	cause := explanation.Cause{Switches: len(factors.Switches)}
 	switches := func(names []string) explanation.Need { return explanation.Need{Switches: names} }
 	settings := func(keys []string) explanation.Need {
@@ -113,6 +116,8 @@ type ablation struct {
 	hasSeeds bool
 	jobs     int
 	rerun    Rerun
+	// results holds the runs that were made, by the keys of their removals.
+	results map[string]Recurrence
 	// err stops all further runs.
 	err error
 }
@@ -123,29 +128,38 @@ type removal struct {
 	seed uint64
 }
 
-// run returns the result of each removal. After an error, the others are Unjudged.
-func (a *ablation) run(removals ...removal) []Recurrence {
+func (r removal) key() string {
+	return fmt.Sprintln(slices.Sorted(slices.Values(r.need.Switches)), r.need.Settings, r.need.Shorter, r.seed)
+}
+
+// run returns the result of each removal, and repeats no run. After an error, the others are Unjudged.
+func (a *ablation) run(removals ...removal) (results []Recurrence) {
 	type result struct {
 		Recurrence
+		key string
 		err error
 	}
-	do := func(ctx context.Context, r removal) (made result) {
-		made.Recurrence, made.err = a.rerun(ctx, WithoutNeed(a.scenario, r.need), r.seed)
-		return made
+	do := func(ctx context.Context, r removal) result {
+		recurrence, err := a.rerun(ctx, WithoutNeed(a.scenario, r.need), r.seed)
+		return result{recurrence, r.key(), err}
 	}
-	results := make([]Recurrence, len(removals))
 	if a.err != nil {
-		return results
+		return make([]Recurrence, len(removals))
 	}
-	i := 0
-	for r := range pool.Ordered(a.ctx, a.jobs, 1, slices.Values(removals), do) {
+	untried := slices.DeleteFunc(slices.Clone(removals), func(r removal) bool {
+		_, isKnown := a.results[r.key()]
+		return isKnown
+	})
+	for r := range pool.Ordered(a.ctx, a.jobs, 1, slices.Values(untried), do) {
 		if a.err = r.err; a.err != nil {
 			break
 		}
-		results[i] = r.Recurrence
-		i++
+		a.results[r.key] = r.Recurrence
 	}
 	a.err = cmp.Or(a.err, a.ctx.Err())
+	for _, r := range removals {
+		results = append(results, a.results[r.key()])
+	}
 	return results
 }
 

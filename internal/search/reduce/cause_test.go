@@ -2,8 +2,10 @@ package reduce
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -53,12 +55,16 @@ func TestFindCause(t *testing.T) {
 		}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
+			var made sync.Map
 			rerun := func(_ context.Context, s scenarios.Scenario, seed uint64) (Recurrence, error) {
+				_, isRepeated := made.Swap(fmt.Sprint(s.Cluster.Failpoints, s.Cluster.Settings, seed), true)
+				assert.False(t, isRepeated, "%v with seed %d", s.Cluster, seed)
 				return c.run(func(name string) bool {
 					return slices.Contains(s.Cluster.Defects(), name) || s.Cluster.Settings[name] != ""
 				}, seed), nil
 			}
 			for _, jobs := range []int{1, 4} {
+				made.Clear()
 				cause, err := FindCause(t.Context(), s, 1, factors, jobs, rerun)
 				require.NoError(t, err)
 				assert.Equal(t, c.want, cause.Needs)

@@ -1,0 +1,32 @@
+package shrink
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"muster/checker/measure"
+	"muster/internal/runner/runnertest"
+	"muster/scenarios"
+)
+
+func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
+	t.Parallel()
+	const lasts = 80 * time.Second
+	for killedAt, want := range map[time.Duration]time.Duration{12 * time.Second: lasts / 4, 60 * time.Second: lasts} {
+		s := runnertest.Brief()
+		s.Cluster = scenarios.Nodes(1)
+		s.Load.OperationsPerSecond = 4
+		s.Lasts = lasts
+		s.Objectives = measure.Objectives{WriteOutage: new(2 * time.Second)}
+		s.Plan = scenarios.Plan{
+			scenarios.At(killedAt, scenarios.Kill(scenarios.Any)),
+			scenarios.At(killedAt+5*time.Second, scenarios.Restart(scenarios.Victims)),
+		}
+		f := Failure{System: runnertest.Own(t), Property: "write_outage", Scenario: s}
+		cause, err := f.FindCause(t.Context(), 1, func(uint64) bool { return true })
+		require.NoError(t, err)
+		require.Equal(t, want, cause.Start.Lasts)
+	}
+}
