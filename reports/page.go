@@ -7,6 +7,7 @@ import (
 	"html/template"
 	"regexp"
 	"strings"
+	"sync"
 
 	"muster/checker/exit"
 	"muster/checker/verdict"
@@ -18,8 +19,12 @@ import (
 //go:embed templates
 var templateFiles embed.FS
 
-// pages holds the templates of all pages.
-var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
+// pages returns the templates of all pages.
+var pages = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("pages").Funcs(pageFunctions).ParseFS(templateFiles, "templates/*.html"))
+})
+
+var pageFunctions = template.FuncMap{
 	"moment":      words.Seconds,
 	"seconds":     seconds,
 	"plural":      words.Plural,
@@ -36,7 +41,7 @@ var pages = template.Must(template.New("pages").Funcs(template.FuncMap{
 
 	"timelineStyle":  timeline.Style,
 	"timelineScript": timeline.Script,
-}).ParseFS(templateFiles, "templates/*.html"))
+}
 
 // labelledList is a list of sentences on a page. The Folded ones are those that a screen would only count.
 type labelledList struct {
@@ -57,7 +62,7 @@ var unitAfterNumber = regexp.MustCompile(`(\d) s\b`)
 
 func page(name string, data any) ([]byte, error) {
 	var out bytes.Buffer
-	if err := pages.ExecuteTemplate(&out, name, data); err != nil {
+	if err := pages().ExecuteTemplate(&out, name, data); err != nil {
 		return nil, fmt.Errorf("rendering %s: %w", name, err)
 	}
 	return out.Bytes(), nil

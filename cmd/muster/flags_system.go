@@ -58,17 +58,20 @@ func systemFlags(command *cobra.Command, spec *source.Spec, unsupported ...strin
 	applicationFlags(command, &spec.Applications)
 	knownFlag(command, &spec.Known.File)
 	verboseFlag(command)
-	var defects []string
-	for _, defect := range scenarios.Defects() {
-		defects = append(defects, defect.Name)
-	}
-	if !spec.Live {
-		for _, f := range slices.Concat(findings.Stores(), findings.All()) {
-			registries = append(registries, f.Name)
+	completeFlagBy(command, "registry", func() []string {
+		if !spec.Live {
+			for _, f := range slices.Concat(findings.Stores(), findings.All()) {
+				registries = append(registries, f.Name)
+			}
 		}
-	}
-	completeFlag(command, "registry", registries...)
-	completeFlag(command, "defect", defects...)
+		return registries
+	})
+	completeFlagBy(command, "defect", func() (names []string) {
+		for _, defect := range scenarios.Defects() {
+			names = append(names, defect.Name)
+		}
+		return names
+	})
 	completeFlag(command, "protocol", string(model.HTTP), string(model.GRPC))
 	completeFlag(command, "profile", string(scenarios.Nacos1), string(scenarios.Nacos2))
 	hideFlags(command, unsupported...)

@@ -145,6 +145,14 @@ func completeScenarios(_ *cobra.Command, given []string, start string) ([]string
 }
 
 func completeFlag(command *cobra.Command, flag string, values ...string) {
+	completeFlagBy(command, flag, func() []string { return values })
+}
+
+// completeFlagBy is like completeFlag for values that take time to list.
+func completeFlagBy(command *cobra.Command, flag string, values func() []string) {
 	// This fails only for an undefined flag.
-	_ = command.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
+	_ = command.RegisterFlagCompletionFunc(flag,
+		func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			return values(), cobra.ShellCompDirectiveNoFileComp
+		})
 }
