@@ -61,4 +61,14 @@ func TestRepeatedFaultsShareASentenceIfThereAreMany(t *testing.T) {
 	}
 	require.Equal(t, "n1 was paused from 2.0 s to 3.0 s. The same happened 19 more times, last at 78.0 s. "+
 		"n1 was paused from 80.0 s to 90.0 s.", faultsOf(s.input()))
+
+	// Fewer repetitions share a sentence too, and a role is stated only for those in which it held.
+	s = persistentSketch()
+	for from := 2.0; from < 60; from += 4 {
+		s.fault(run.KindPause, from, from+1)
+	}
+	s.leadsTerm("n1", 40, 2)
+	require.Equal(t, "n1 was paused from 2.0 s to 3.0 s. The same happened 9 more times, last at 38.0 s. "+
+		"n1, the leader, was paused from 42.0 s to 43.0 s. The same happened 4 more times, last at 58.0 s.",
+		faultsOf(s.input()))
 }
