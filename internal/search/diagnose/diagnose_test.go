@@ -114,6 +114,13 @@ func TestExplain(t *testing.T) {
 	require.Regexp(t, `Disk +At 3.0 s on n1, /log vanished.\n +Moment`, r.String())
 }
 
+func TestTimingIsDoubtedOnlyIfNoOtherRunFails(t *testing.T) {
+	e := explanation.Explanation{Moment: &explanation.Moment{}, Faults: []explanation.Fault{{Text: "cut"}}}
+	require.Len(t, doubts(e, nil, true), 1)
+	e.Check.Failed.Add(true)
+	require.Empty(t, doubts(e, nil, true))
+}
+
 func TestJobsChangeNothing(t *testing.T) {
 	var results []Result[cases.Setup]
 	for _, jobs := range []int{1, 5} {

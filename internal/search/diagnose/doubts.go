@@ -24,8 +24,9 @@ func doubts(e explanation.Explanation, cut []string, unranked bool) (all []strin
 	case tooFew(e.Runs):
 		all = append(all, few+", so the order rests mostly on when and where the lines ran.")
 	}
-	if m := e.Moment; m != nil && len(e.Faults) > 0 && m.Before.Count+m.After.Count == 0 {
-		all = append(all, "No variation failed, so a fault may be needed only for this seed's timing.")
+	noVariationFailed := e.Moment != nil && e.Moment.Before.Count+e.Moment.After.Count == 0
+	if len(e.Faults) > 0 && noVariationFailed && e.Check.Failed.Count == 0 {
+		all = append(all, "No variation or new seed failed, so a fault may be needed only for this seed's timing.")
 	}
 	if len(cut) > 0 {
 		all = append(all, "The budget ran out while "+words.ListOf(cut)+".")
