@@ -36,6 +36,9 @@ func (r Result) onePhase() (note, command string) {
 	if phase.Shift > 0 {
 		note += fmt.Sprintf(", here %s later than written", words.Bound(phase.Shift))
 	}
+	if r.Run.Replay == "" {
+		return note, ""
+	}
 	return note, commandOf([]Result{r}) + " " + allPhasesFlag
 }
 

@@ -242,6 +242,15 @@ func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
 	}
 }
 
+func TestARunWithoutACommandOffersNoneForAllPhases(t *testing.T) {
+	killed := inPhases(runsWith("", 31))
+	killed[0].Run.Replay = ""
+	var out strings.Builder
+	require.NoError(t, Table(&out, killed, false))
+	assert.Contains(t, out.String(), "1 of 8 timings")
+	assert.NotContains(t, out.String(), "--seeds")
+}
+
 func TestManyNotesDoNotCutAMissedObjective(t *testing.T) {
 	r := inPhases(runsWith("", 121))[0]
 	const reason = "121.0 s, for a limit of 60 s: subscriber s1 listed the dead instance 10.1.0.1:8080#DEFAULT " +

@@ -523,7 +523,7 @@ func endOf(interruption error, at time.Duration) (run.End, string) {
 	case interruption == nil:
 		return run.End{}, ""
 	case errors.Is(interruption, context.Canceled):
-		return run.End{Kind: run.Canceled}, fmt.Sprintf("canceled at %v", at)
+		return run.End{Kind: run.Canceled}, fmt.Sprintf("canceled at %v", at.Round(100*time.Millisecond))
 	case exited:
 		return run.End{Kind: run.Exited, Machine: e.machine, Reason: e.reason}, interruption.Error()
 	case errors.Is(interruption, ErrInjection):

@@ -43,6 +43,9 @@ func (in Inspection) Run(ctx context.Context) error {
 	if err == nil {
 		err = replay.CheckSimulated(before)
 	}
+	if err == nil && before.Ending().Kind == run.Unfinished { // it has not recorded its length
+		err = errors.New(before.Interrupted)
+	}
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", in.Folder, err)
 	}

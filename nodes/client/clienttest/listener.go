@@ -85,13 +85,6 @@ func (n *Network) Cut(address string) {
 	}
 }
 
-// Mend heals the link: it undoes Cut for new connections.
-func (n *Network) Mend(address string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	delete(n.silent, address)
-}
-
 // line is a connection that can be cut.
 type line struct {
 	net.Conn
