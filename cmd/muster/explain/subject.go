@@ -66,9 +66,6 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shri
 			s.failure = f
 		}
 	}
-	if !s.shrunk {
-		s.failure.Scenario = cause.Start
-	}
 	built := f.System.Programs.Examining(packageAtFault(f))
 	if r.Guess {
 		probed, err := built.Probed(ctx, r.Packages...)
@@ -154,7 +151,13 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 			return try(ctx, c)
 		},
 	}
-	if shrinker.Best, err = try(ctx, cases.Of(s.failure.Scenario, s.failure.Run.Seed)); err != nil {
+	start := s.failure.Scenario
+	if !s.shrunk {
+		if start, err = s.cause.Start(ctx); err != nil {
+			return candidate{}, err
+		}
+	}
+	if shrinker.Best, err = try(ctx, cases.Of(start, s.failure.Run.Seed)); err != nil {
 		return candidate{}, err
 	}
 	count(shrinker.Best)
@@ -165,7 +168,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	}
 	longer := shrinker.Best.Clone()
 	longer.Phases[0].Lasts += slack
-	if s.key(longer) != "" && more.Load() {
+	if s.key(longer) != "" {
 		t, err := try(ctx, longer)
 		count(t)
 		if err != nil || t.Fails {

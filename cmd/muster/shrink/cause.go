@@ -11,7 +11,6 @@ import (
 	"muster/checker/verdict"
 	"muster/internal/runner"
 	"muster/internal/runner/simulated"
-	"muster/internal/search/cases"
 	"muster/internal/search/reduce"
 	"muster/model/explanation"
 	"muster/model/run"
@@ -27,8 +26,6 @@ import (
 // must reach beyond the victims of its faults if it did, and an objective's time must stay at least half as long.
 type Cause struct {
 	explanation.Cause
-	// Start is where shrinking begins: the failure's scenario, or a beginning of it that fails in the same way.
-	Start   scenarios.Scenario
 	failure Failure
 	// first is the run of the failure. It is nil if the signature is enough.
 	first *observation
@@ -53,7 +50,7 @@ func (f Failure) hasManyCauses() bool { return f.isOfObjective() || f.Scenario.C
 // FindCause repeats the failure without some of its nodes' switches and settings, on up to jobs runs at a time. Before
 // each of these runs, it asks more. runCost is the number of trace records in the failure's own run.
 func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint64) bool) (Cause, error) {
-	c := Cause{Start: f.Scenario, failure: f}
+	c := Cause{failure: f}
 	if !f.hasManyCauses() {
 		return c, nil
 	}
@@ -62,9 +59,6 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 		return c, err
 	}
 	c.first = &first
-	if c.Start, err = c.shortestBeginning(ctx); err != nil {
-		return c, err
-	}
 	cluster := f.Scenario.Cluster
 	factors := reduce.Factors{Switches: slices.Concat(cluster.Defects(), cluster.Imitated())}
 	if f.isOfObjective() { // the bounds of a guarantee follow from the settings
@@ -83,12 +77,6 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 		if !more(first.records) {
 			return reduce.Unjudged, reduce.ErrBudget
 		}
-		if c.Start.Lasts < s.Lasts { // only a whole run can show that the failure is gone
-			o, err := f.observe(ctx, beginning(s, c.Start.Lasts), seed)
-			if result := c.recurrence(o); err != nil || result == reduce.Recurs {
-				return result, err
-			}
-		}
 		o, err := f.observe(ctx, s, seed)
 		return c.recurrence(o), err
 	}
@@ -96,37 +84,7 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 		return c, err
 	}
 	c.Behaviours = behaviours(c.Needs, cluster)
-	if c.Start.Lasts == f.Scenario.Lasts {
-		return c, nil
-	}
-	isKept, err := c.KeptBy(ctx, c.Start)
-	if !isKept { // a control run needs the whole length
-		c.Start = f.Scenario
-	}
-	return c, err
-}
-
-// shortestBeginning returns the first eighth, quarter or half of the failure's scenario if that has the failure, or
-// else all of it.
-func (c Cause) shortestBeginning(ctx context.Context) (scenarios.Scenario, error) {
-	f := c.failure
-	for share := time.Duration(8); share > 1; share /= 2 {
-		end := (f.Scenario.Lasts / share).Truncate(time.Second)
-		// An objective's evidence is its worst case, which a milder miss may precede.
-		if end <= firstShown(c.first.verdict) && !f.isOfObjective() {
-			continue
-		}
-		short := beginning(f.Scenario, end)
-		if o, err := f.observe(ctx, short, f.Run.Seed); err != nil || c.recurrence(o) == reduce.Recurs {
-			return short, err
-		}
-	}
-	return f.Scenario, nil
-}
-
-// beginning returns a scenario that ends at a time.
-func beginning(s scenarios.Scenario, end time.Duration) scenarios.Scenario {
-	return cases.Scenario(cases.Of(s, 0).Until(end, time.Second))
+	return c, nil
 }
 
 // timers returns those of the failure's run that a violation has outlasted, or that it awaits at the run's end.

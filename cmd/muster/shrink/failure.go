@@ -33,7 +33,7 @@ type Failure struct {
 	System *open.System
 	// Property must stay violated.
 	Property verdict.Property
-	// Original is the run's scenario. Scenario makes the same run, and is where shrinking starts.
+	// Original is the run's scenario. Scenario makes the same run, with the faults as they were injected.
 	Original, Scenario scenarios.Scenario
 }
 

@@ -80,7 +80,11 @@ func (s *reduction) shrink(ctx context.Context) (err error) {
 	if err := s.findCause(ctx); err != nil {
 		return err
 	}
-	original, err := s.try(ctx, s.main, s.cause.Start)
+	start, err := s.cause.Start(ctx)
+	if err != nil {
+		return err
+	}
+	original, err := s.try(ctx, s.main, start)
 	if err != nil {
 		return err
 	}
@@ -89,7 +93,7 @@ func (s *reduction) shrink(ctx context.Context) (err error) {
 		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
 			s.failure.Property, describe(first))
 	}
-	smallest, ended := s.smallest(ctx, s.cause.Start, first)
+	smallest, ended := s.smallest(ctx, start, first)
 	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended
 	}

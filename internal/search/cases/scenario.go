@@ -74,6 +74,12 @@ func (s Setup) Until(end time.Duration) Setup {
 	if s.Load.Stop >= end {
 		s.Load.Stop = 0
 	}
+	if s.Load.Variety.CanaryAt >= end {
+		s.Load.Variety.CanaryAt = 0
+	}
+	if s.Load.Variety.QuietFrom >= end {
+		s.Load.Variety.QuietFrom, s.Load.Variety.QuietFor = 0, 0
+	}
 	tooLate := func(call model.RollCall) bool { return call.From >= end }
 	s.Load.RollCalls = slices.DeleteFunc(slices.Clone(s.Load.RollCalls), tooLate)
 	return s

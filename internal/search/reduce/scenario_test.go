@@ -95,9 +95,13 @@ func TestSmallest(t *testing.T) {
 			},
 		},
 		"a feature with the clients that it needs": {
-			func(s scenarios.Scenario) bool { return s.Load.Variety.Lapses },
+			func(s scenarios.Scenario) bool {
+				v := s.Load.Variety
+				beginsQuietly := v.QuietFrom == 0 && v.QuietFor > 0
+				return v.Lapses && v.Consumers > 0 && !beginsQuietly
+			},
 			func(t *testing.T, s scenarios.Scenario) {
-				require.Equal(t, model.Variety{Basic: true, Providers: 1, Lapses: true}, s.Load.Variety)
+				require.Equal(t, model.Variety{Basic: true, Providers: 1, Consumers: 1, Lapses: true}, s.Load.Variety)
 			},
 		},
 		"much to do": {

@@ -8,6 +8,8 @@ import (
 
 	"muster/checker/measure"
 	"muster/internal/runner/runnertest"
+	"muster/model"
+	"muster/model/explanation"
 	"muster/scenarios"
 )
 
@@ -18,6 +20,7 @@ func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
 		s := runnertest.Brief()
 		s.Cluster = scenarios.Nodes(1)
 		s.Load.OperationsPerSecond = 4
+		s.Load.Variety = model.Variety{CanaryAt: 70 * time.Second, QuietFrom: 70 * time.Second, QuietFor: time.Second}
 		s.Lasts = lasts
 		s.Objectives = measure.Objectives{WriteOutage: new(2 * time.Second)}
 		s.Plan = scenarios.Plan{
@@ -27,6 +30,14 @@ func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
 		f := Failure{System: runnertest.Own(t), Property: "write_outage", Scenario: s}
 		cause, err := f.FindCause(t.Context(), 1, func(uint64) bool { return true })
 		require.NoError(t, err)
-		require.Equal(t, want, cause.Start.Lasts)
+		start, err := cause.Start(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, want, start.Lasts)
+
+		// No timer cures the outage, so no beginning has this cause.
+		cause.Needs = []explanation.Need{{Shorter: "nacos.naming.client.expired.time=6000", Passed: 3}}
+		start, err = cause.Start(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, lasts, start.Lasts)
 	}
 }
