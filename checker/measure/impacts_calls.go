@@ -120,6 +120,7 @@ func raiseToOutage(i *verdict.Impact, o account.Outage, p *places) {
 	i.NeverRecovered = o.NeverRecovered
 	i.Worst = &verdict.Evidence{T: o.From, Text: text}
 	i.Began = o.From
+	i.Path = string(o.Row.Path)
 }
 
 // nounOf names one call of a row as the table does: "Raft write".
@@ -144,6 +145,7 @@ func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
 				})
 				if isWorst {
 					i.Began = o.Completed.T
+					i.Path = string(in.Design().RowOfKind(kind).Path)
 				}
 				why = conclude.Doubt{}
 			}

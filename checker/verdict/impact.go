@@ -30,6 +30,8 @@ type Impact struct {
 	Worst *Evidence `json:"worst,omitempty"`
 	// Began is when that case began.
 	Began time.Duration `json:"began_ns,omitempty"`
+	// Path is "raft" or "distro" for the worst outage or latency of a system with both paths.
+	Path string `json:"path,omitempty"`
 	// Timer is set if a node logged the effect of a timer as that case began or ended.
 	Timer *Timer `json:"timer,omitempty"`
 }

@@ -82,7 +82,7 @@ func newExplainCommand() *cobra.Command {
 	command.Flags().StringVar(&against, "against", "",
 		"a `BASE` on which the run passes: a git revision, a folder or a version")
 	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
-		"the CPU `time` for runs, without builds; it stops sooner if the evidence is clear")
+		"the CPU `time` for runs, without builds; each stage may use a share, and stops if the evidence is clear")
 	countFlag(command, &jobs, "jobs", "j", 1, "how many runs to simulate in parallel")
 	command.Flags().BoolVar(&guess, "guess", false,
 		"also rank source lines by their coverage in failing and passing runs")

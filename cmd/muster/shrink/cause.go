@@ -23,7 +23,8 @@ import (
 // A violated guarantee is a bug, so any smaller case with its signature shows one. But a correct cluster misses an
 // objective, and Nacos violates guarantees, for many reasons: a lone node loses its memory at any restart. Such a
 // failure keeps its cluster. What cured it must still cure it, and it must still fail without what it could spare. It
-// must reach beyond the victims of its faults if it did, and an objective's time must stay at least half as long.
+// must reach beyond the victims of its faults if it did. An objective must be missed on the same path, and its time
+// must stay at least half as long.
 type Cause struct {
 	explanation.Cause
 	failure Failure
@@ -155,10 +156,18 @@ func (c Cause) recurrence(o observation) reduce.Recurrence {
 // measuredTime returns the figure of an objective in milliseconds. It is 0 for any other verdict, and for a count,
 // which falls with the load.
 func measuredTime(v verdict.Verdict) float64 {
-	if v.Objective == nil || v.Objective.Measured == nil || v.Objective.Unit != "ms" {
-		return 0
+	if impact := measured(v); impact.Unit == verdict.UnitTime {
+		return impact.Value
 	}
-	return v.Objective.Measured.Value
+	return 0
+}
+
+// measured returns the figure of an objective. It is zero for any other verdict.
+func measured(v verdict.Verdict) verdict.Impact {
+	if v.Objective == nil || v.Objective.Measured == nil {
+		return verdict.Impact{}
+	}
+	return *v.Objective.Measured
 }
 
 // KeptIn reports whether a scenario has the cause, given that its run has the failure's signature. seed, verdict and
@@ -189,7 +198,8 @@ func (c Cause) KeptBy(ctx context.Context, s scenarios.Scenario) (bool, error) {
 func (c Cause) keptIn(
 	ctx context.Context, s scenarios.Scenario, seed uint64, o observation,
 ) (isKept bool, records uint64, _ error) {
-	if !c.failure.keepsCluster(s.Cluster) || c.recurrence(o) != reduce.Recurs {
+	isOnSamePath := measured(o.verdict).Path == measured(c.first.verdict).Path
+	if !c.failure.keepsCluster(s.Cluster) || c.recurrence(o) != reduce.Recurs || !isOnSamePath {
 		return false, 0, nil
 	}
 	for _, need := range c.Needs {

@@ -7,9 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/measure"
+	"muster/checker/verdict"
 	"muster/internal/runner/runnertest"
 	"muster/model"
 	"muster/model/explanation"
+	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -20,6 +22,7 @@ func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
 		s := runnertest.Brief()
 		s.Cluster = scenarios.Nodes(1)
 		s.Load.OperationsPerSecond = 4
+		s.Load.EphemeralClients = 0
 		s.Load.Variety = model.Variety{CanaryAt: 70 * time.Second, QuietFrom: 70 * time.Second, QuietFor: time.Second}
 		s.Lasts = lasts
 		s.Objectives = measure.Objectives{WriteOutage: new(2 * time.Second)}
@@ -33,6 +36,16 @@ func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
 		start, err := cause.Start(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, want, start.Lasts)
+
+		// An outage of the other path would be another failure.
+		other := cause.first.verdict
+		impact := measured(other)
+		require.Equal(t, "raft", impact.Path)
+		impact.Path = "distro"
+		other.Objective = &verdict.Objective{Measured: &impact}
+		isKept, _, err := cause.KeptIn(t.Context(), s, 0, other, run.Plan{})
+		require.NoError(t, err)
+		require.False(t, isKept)
 
 		// No timer cures the outage, so no beginning has this cause.
 		cause.Needs = []explanation.Need{{Shorter: "nacos.naming.client.expired.time=6000", Passed: 3}}
