@@ -81,17 +81,18 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 	q := &inquiry[L]{Options: options, ctx: ctx, subject: subject}
 	began := host.CPUTime()
 	q.budgetEnd = began + q.Budget
-	// A stage may use what earlier ones have left. The rest of the budget is for the caller's messages and report.
+	// A stage may use a share of what is left, so one that overruns cannot starve the next. The rest of the budget is
+	// for the caller's messages and report.
 	for _, stage := range []struct {
-		name         string
-		untilPercent time.Duration
-		run          func()
+		name    string
+		percent time.Duration
+		run     func()
 	}{
 		{"shrinking", 55, q.shrink},
-		{"testing the faults", 63, q.testFaults},
-		{"finding the moment", 78, q.findMoment},
-		{"trying new seeds", 85, q.countSeeds},
-		{comparing, 92, q.compare},
+		{"testing the faults", 50, q.testFaults},
+		{"finding the moment", 45, q.findMoment},
+		{"trying new seeds", 35, q.countSeeds},
+		{comparing, 50, q.compare},
 	} {
 		if q.Unranked && stage.name == comparing {
 			continue
@@ -99,7 +100,8 @@ func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options O
 		if q.Progress != nil {
 			q.Progress(stage.name)
 		}
-		q.stage, q.stageEnd = stage.name, began+q.Budget/100*stage.untilPercent
+		now := host.CPUTime()
+		q.stage, q.stageEnd = stage.name, now+(q.budgetEnd-now)/100*stage.percent
 		stage.run()
 		if q.err != nil {
 			return q.Result, q.err
