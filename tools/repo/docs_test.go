@@ -97,7 +97,7 @@ func TestManualStaysShort(t *testing.T) {
 	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
 		if err == nil && filepath.Ext(path) == ".md" {
 			// make module lengthens the paths of packages, which must not count.
-			size += len(strings.ReplaceAll(readText(t, path), modulePath(t)+"/", "muster/"))
+			size += len(strings.ReplaceAll(readText(t, path), modulePath(t)+"/", ownModule+"/"))
 		}
 		return err
 	}))

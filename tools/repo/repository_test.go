@@ -16,6 +16,9 @@ import (
 // root is the top of the repository. Each test goes there itself: the test cache would miss a move in TestMain.
 const root = "../.."
 
+// ownModule is the module's path before make module, which would rewrite it if it ended in a slash.
+const ownModule = "muster"
+
 // modulePath returns the path of the module in the current folder.
 func modulePath(t *testing.T) string { return modfile.ModulePath([]byte(readText(t, "go.mod"))) }
 
@@ -57,7 +60,7 @@ func TestLinesAreShort(t *testing.T) {
 	if err != nil {
 		t.Skip("SKIPPED: run this in a git checkout, with git installed")
 	}
-	if modulePath(t) != "muster" {
+	if modulePath(t) != ownModule {
 		t.Skip("SKIPPED: run this before make module, which lengthens the paths in the sources")
 	}
 	unbreakable := regexp.MustCompile(`"[^"]{90,}"|\x60[^\x60]{90,}|\S{90,}`)
