@@ -39,7 +39,7 @@ runs:
         JOB_TOTAL: ${{ strategy.job-total }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci-names" >>"$GITHUB_OUTPUT"'
     # Cache the programs for simulated machines, which take minutes to build, and the runs of a comparison's base.
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       id: cache
       with:
         path: |
@@ -66,7 +66,7 @@ runs:
         OUT: ${{ inputs.out }}
       run: '"$GITHUB_ACTION_PATH/packaging/ci"'
     # actions/cache by itself saves nothing in a failing job, which is the one that gets repeated.
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: always() && steps.cache.outputs.cache-primary-key && steps.cache.outputs.cache-hit != 'true'
       with:
         path: |

@@ -17,15 +17,15 @@ jobs:
     env:
       MUSTER_CAMPAIGNS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 1 || 0 }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make released-examples and make regress need the last release's commit
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         id: go
         with:
           go-version: stable
           cache: false # the next step has Go's caches, and muster's too
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/go-build
@@ -45,8 +45,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-go@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
       - uses: ./
