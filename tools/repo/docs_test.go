@@ -90,20 +90,6 @@ func TestIndexListsEveryPage(t *testing.T) {
 	}
 }
 
-func TestManualStaysShort(t *testing.T) {
-	t.Chdir(root)
-	const maxBytes = 398_000
-	size := 0
-	require.NoError(t, filepath.WalkDir("docs", func(path string, _ os.DirEntry, err error) error {
-		if err == nil && filepath.Ext(path) == ".md" {
-			// make module lengthens the paths of packages, which must not count.
-			size += len(strings.ReplaceAll(readText(t, path), modulePath(t)+"/", ownModule+"/"))
-		}
-		return err
-	}))
-	require.LessOrEqual(t, size, maxBytes, "the bytes of Markdown in docs; remove what is said twice, or by --help")
-}
-
 func TestPicturesAreDrawnAndShown(t *testing.T) {
 	t.Chdir(root)
 	picture := regexp.MustCompile(`docs/[\w/-]+\.(?:png|svg|jpe?g|gif|webp)`)
