@@ -77,7 +77,7 @@ func (c storeClient) watchUnbuffered(ctx context.Context, asked kv.Data, notify 
 			return uint64(answer.CompactRevision), fmt.Errorf("the server ended the watch: %s",
 				cmp.Or(answer.CancelReason, "compacted"))
 		case answer.WatchId == 1 && len(answer.Events) > 0:
-			batch := clientv3.WatchResponse{Header: *answer.Header}
+			batch := clientv3.WatchResponse{Header: answer.Header}
 			for _, event := range answer.Events {
 				batch.Events = append(batch.Events, (*clientv3.Event)(event))
 			}
