@@ -65,8 +65,23 @@ func TestWhatEachReleaseStoredOpensWhole(t *testing.T) {
 			require.Contains(t, succeeding(t, "compare", baseline, runs), "no worse")
 			require.Empty(t, requireSameFigures(t, stored.Path("upgraded.json"), runs),
 				"reading a run must give the figures that checking it gives")
+
+			if _, err := os.Stat(stored.Path("family")); err == nil { // the first releases had none
+				requireWholeFamily(t, run.Folder(stored.Path("family")))
+			}
 		})
 	}
+}
+
+// requireWholeFamily requires a failed family to keep its verdicts, its count of trials and its further failures.
+func requireWholeFamily(t *testing.T, folder run.Folder) {
+	t.Helper()
+	requireSameVerdicts(t, folder, exit.Unexpected)
+	page, err := os.ReadFile(folder.Path(run.ReportFile))
+	require.NoError(t, err)
+	require.Regexp(t, `\d+ of \d+ places tried`, string(page))
+	require.Contains(t, string(page), `href="failures/2/report.html"`)
+	requireSameVerdicts(t, run.Folder(folder.Path(run.TrialsFolder, "2")), exit.Unexpected)
 }
 
 // A baseline is only comparable if this build measures a history as the baseline's build did.
