@@ -1,7 +1,7 @@
 # Targets for maintainers, included by the Makefile. `make help-all` lists them.
 
 # The last release. Its examples must keep compiling, and make regress compares with it.
-RELEASE := 994e238b
+RELEASE := f27b8bc0
 
 # These targets run simulations through the go command.
 test-race conformance generated soak doors simulate-releases upgrade fuzz: export GOFLAGS += $(fast_flags)
@@ -24,7 +24,7 @@ help-all: help
 .PHONY: test-slow test-race test-standard lint
 .PHONY: released-examples baseline conformance examples doors mysql releases simulate-releases fuzz
 .PHONY: campaigns generated soak sweep-examples test-modules list-modules build/expect
-.PHONY: ci-checks ci-families ci-regress ci-claims ci-standard ci-engines
+.PHONY: ci-tests ci-families ci-regress ci-claims ci-standard ci-wazero
 
 ACTIONLINT := $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 
@@ -32,11 +32,12 @@ ACTIONLINT := $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 # and take turns. The others mostly wait, and overlap.
 drivers   := ./registries/...
 real_time := ./conformance ./internal/runner/live ./cmd/muster/live ./cmd/muster/registries ./cmd/queue
+longest   := ./cmd/muster ./scenarios ./packaging
 all_tests  = MUSTER_SLOW=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h) $(TESTFLAGS)
 test-slow: $(fast) ## run all tests of this module, including every scenario; takes most of an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
 	@status=0; $(all_tests) -p 5 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
-	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers)),$(call tested,./cmd/muster ./packaging ./...)) && \
+	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers) $(except)),$(call tested,$(longest) ./...)) && \
 	  exit $$status
 else
 	@$(all_tests) -p 1 $(PACKAGES)
@@ -49,10 +50,11 @@ RACE_PACKAGES += ./cmd/muster/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
 # on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge
 # messages many times slower, so only test-slow runs those.
+huge_messages := '^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)'
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
 	@CGO_ENABLED=1 $(all_tests) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' \
-	  -skip '^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)' $(PACKAGES)
+	  -skip $(huge_messages) $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 standard := .ci/standard
@@ -65,7 +67,7 @@ go_vet = $(quick) $(GO) vet $(parallel)
 lint: ## check formatting, and run go vet, staticcheck and actionlint
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); \
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
-	@$(quick) $(GO) list $(parallel) -export -test ./... >/dev/null # staticcheck would compile these more slowly
+	@$(call compile,the tests,list -export -test) ./... # staticcheck would compile these more slowly
 	$(go_vet) ./...
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./nodes/... ./cmd/registry ./cmd/workload/... ./cmd/storeclients/nats
 	$(GO) tool staticcheck ./...
@@ -77,7 +79,7 @@ released-examples: ## compile the examples of the last release against this chec
 	git archive -o build/released/examples.tar $(RELEASE) examples && tar -C build/released -xf build/released/examples.tar
 	set -e; for file in $$(grep -rl --include=go.mod '^replace muster ' build/released); do \
 	  $(GO) mod edit -replace 'muster=$(CURDIR)' $$file; \
-	  $(quick) $(GO) -C $${file%/*} list -mod=mod -export -test ./... >/dev/null; \
+	  $(call compile,an example,-C $${file%/*} list -mod=mod -export -test) ./...; \
 	done
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
@@ -129,11 +131,14 @@ test-modules: ## run the tests of the other modules in this repository (MODULES=
 	    status=1; \
 	done; exit $$status
 
-# What CI checks besides the tests. Without campaigns, each check takes a sample. regress has a fixed number of cases and
+# The steps of .ci/run. Without campaigns, each check takes a sample. regress has a fixed number of cases and
 # jobs, so that its result does not depend on the speed of the computer. Without a stamp, build/muster is not linked
 # again while a test runs it.
 size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
-ci-checks: lint released-examples ci-engines ci-families ci-regress ci-claims ci-standard
+# What test-race leaves of test-slow.
+ci-tests: except = $(RACE_PACKAGES)
+ci-tests: test-slow
+	@$(all_tests) -run $(huge_messages) ./nodes/distro
 ci-families:
 	$(MAKE) simulate SCENARIO='every-place every-message every-pair' SEEDS=$(call size,1,4) OUT=build/families stamp=
 ci-regress:
@@ -143,8 +148,7 @@ ci-claims:
 ci-standard:
 	awk '/^[a-z]/ {keep = $$1 ~ /$(call size,^(os|sync|syscall),.)/} keep' .ci/standard >build/standard.txt
 	$(MAKE) test-standard standard=build/standard.txt
-# The engine of other platforms, and the other releases of Go.
-ci-engines: simulate-releases
+ci-wazero:
 	$(MAKE) -s test-slow ENGINE=wazero TESTFLAGS='-json -count=1' \
 	  PACKAGES="./sim/machine ./sim -run 'Unchecked|Checks|Stray|TestSpeedChangesNothing|TestSpin'" | \
 	  build/expect skips .ci/skips

@@ -1,4 +1,4 @@
-# Runs .ci/run on the Go releases that the Go team supports. Each night, and on request, it adds the campaigns.
+# Runs .ci/run. Each night, and on request, it runs the whole outside lane too, and adds the campaigns.
 name: ci
 on:
   push:
@@ -16,10 +16,12 @@ jobs:
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 90 }}
     env:
       MUSTER_CAMPAIGNS: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 1 || 0 }}
+      LANES: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'gate outside' || '' }}
+      MUSTER_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # make released-examples and make regress need the last release's commit
+          fetch-depth: 0 # make released-examples and make regress need the last release, and .ci/parts the base
       - uses: actions/setup-go@v7
         id: go
         with:
@@ -36,7 +38,10 @@ jobs:
           restore-keys: ci-${{ steps.go.outputs.go-version }}-
       # Root may create network namespaces for the live partition tests, and mount the archive for its test.
       - run: sudo git config --system --add safe.directory '*'
-      - run: sudo env PATH="$PATH:/usr/sbin" HOME="$HOME" CI=true MUSTER_CAMPAIGNS="$MUSTER_CAMPAIGNS" .ci/run
+      - run: |
+          read -ra lanes <<<"$LANES"
+          sudo --preserve-env=MUSTER_CAMPAIGNS,MUSTER_BASE env PATH="$PATH:/usr/sbin" HOME="$HOME" CI=true \
+            .ci/run "${lanes[@]}"
       # The caches are saved without the rights of root.
       - run: sudo chown -R "$USER" ~/.cache ~/go
 

@@ -37,38 +37,58 @@ type targetCase struct {
 	announces string
 }
 
+// commonCalls are those of testdata/ownership/common.yaml.
+var commonCalls = []model.Call{
+	model.Register, model.Deregister, model.Heartbeat, model.Query, model.Observe, model.Pushed, model.ProbeWrite,
+}
+
+// endless has the edits for a run that only an interrupt ends.
+var endless = []string{"lasts: 12s", "lasts: 10m", "stop: 11s", "stop: 9m"}
+
 // After any run, a target has exactly the data that it had before.
 func TestATargetKeepsItsUsersData(t *testing.T) {
 	if ranInBackground(t, "it runs on real clusters in real time") {
 		return
 	}
-	const renamed, leases = `namespace "staging" is "muster-`, "may keep the clients' empty leases"
-	common := []model.Call{
-		model.Register, model.Deregister, model.Heartbeat, model.Query, model.Observe, model.Pushed, model.ProbeWrite,
-	}
-	all := slices.Concat(common, []model.Call{
+	const renamed = `namespace "staging" is "muster-`
+	all := slices.Concat(commonCalls, []model.Call{
 		model.Update, model.CreateNamespace, model.DeleteNamespace, model.ListNamespaces, model.DeleteService,
 		model.SetProbe, model.SetHealth, model.ClientSilent,
 	})
-	endless := []string{"lasts: 12s", "lasts: 10m", "stop: 11s", "stop: 9m"}
-	var running sync.WaitGroup // the cases mostly wait, so they need not take turns
-	defer running.Wait()
-	for name, c := range map[string]targetCase{
+	testTargets(t, map[string]targetCase{
 		"node":              {start: usersNode, file: "nacos", calls: all, announces: renamed},
 		"node, interrupted": {start: usersNode, file: "nacos", edits: endless, interrupt: true, announces: renamed},
-		"node, gRPC":        {start: usersNode, file: "common", flags: []string{"--protocol", "grpc"}, calls: common},
+		"node, gRPC": {
+			start: usersNode, file: "common", flags: []string{"--protocol", "grpc"}, calls: commonCalls,
+		},
 		// Only without namespaces of their own do scripts keep the names of their services.
 		"node, without namespaces": {
 			start: usersNode, file: "nacos", calls: []model.Call{model.DeleteService, model.SetProbe},
 			edits: []string{"create-namespace", "observe", "delete-namespace", "observe"},
 		},
-		"etcd":              {start: usersEtcd, file: "common", calls: common, announces: leases},
+	})
+}
+
+func TestEtcdKeepsItsUsersData(t *testing.T) {
+	if ranInBackground(t, "it runs on real clusters in real time") {
+		return
+	}
+	const leases = "may keep the clients' empty leases"
+	testTargets(t, map[string]targetCase{
+		"etcd":              {start: usersEtcd, file: "common", calls: commonCalls, announces: leases},
 		"etcd, interrupted": {start: usersEtcd, file: "common", edits: endless, interrupt: true, announces: leases},
 		"etcd, without persistent clients": {
 			start: usersEtcd, file: "common", edits: []string{"persistent_clients: 2", "persistent_clients: 0"},
 			calls: []model.Call{model.ProbeWrite},
 		},
-	} {
+	})
+}
+
+// testTargets runs all cases at once, because they mostly wait.
+func testTargets(t *testing.T, cases map[string]targetCase) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	for name, c := range cases {
 		running.Go(func() { t.Run(name, c.test) })
 	}
 }

@@ -21,6 +21,8 @@ type test struct {
 type event struct {
 	test
 	Action, Output, Key, Value string
+	// Elapsed is the seconds that a test or a package took.
+	Elapsed float64
 }
 
 // follow prints the result of each package and the output of each failed test. It calls visit with each event, and with

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/model/testing/slow"
 )
@@ -37,8 +39,11 @@ func (e entry) allows(t test) bool {
 	return matches && strings.HasSuffix(t.Package, "/"+e.folder)
 }
 
+// longTest is the time from which a test is listed after the packages.
+const longTest = 20 * time.Second
+
 // checkSkips follows the events of slow tests. Its error also names the skipped tests that no entry allows. It allows
-// campaigns to be skipped, and counts them.
+// campaigns to be skipped, and counts them. It lists the long tests.
 func checkSkips(list string, events io.Reader, out io.Writer) error {
 	allowed, err := parseSkips(list)
 	if err != nil {
@@ -46,7 +51,11 @@ func checkSkips(list string, events io.Reader, out io.Writer) error {
 	}
 	var problems []error
 	campaigns := map[test]bool{}
+	var long []event
 	err = follow(events, out, func(e event, output []byte) {
+		if e.Elapsed >= longTest.Seconds() && e.Name != "" && !strings.Contains(e.Name, "/") {
+			long = append(long, e)
+		}
 		switch {
 		case e.Key == slow.CampaignKey:
 			campaigns[e.test] = true
@@ -56,6 +65,10 @@ func checkSkips(list string, events io.Reader, out io.Writer) error {
 				e.Package, e.Name, output))
 		}
 	})
+	slices.SortStableFunc(long, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	for _, e := range long {
+		fmt.Fprintf(out, "%6.0f s  %s %s\n", e.Elapsed, e.Package, e.Name)
+	}
 	if len(campaigns) > 0 {
 		fmt.Fprintf(out, "tests left to make campaigns: %d\n", len(campaigns))
 	}

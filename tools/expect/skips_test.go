@@ -37,6 +37,10 @@ func TestCheckSkips(t *testing.T) {
 				oneTest("TestA", "skip", "pass"),
 			"its result\ntests left to make campaigns: 1\n", "",
 		},
+		"a long test": {
+			`{"Action":"pass","Package":"m/sim","Test":"TestA","Elapsed":25}` + "\n" + oneTest("TestB", "pass", "pass"),
+			"its result\n    25 s  m/sim TestA\n", "",
+		},
 		"no events": {"go test\n", "go test\n", "no package passed"},
 	} {
 		t.Run(name, func(t *testing.T) {

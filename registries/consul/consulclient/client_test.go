@@ -21,7 +21,7 @@ import (
 )
 
 // A real cluster of three does what the workload asks of a registry.
-func TestDriver(t *testing.T) {
+func TestConsulDriver(t *testing.T) {
 	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, consulclient.Registry{}, registrytest.Cluster(t, consulclient.Registry{}), 2*time.Second)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // A real cluster of three does what the workload asks of a registry.
-func TestDriver(t *testing.T) {
+func TestEtcdDriver(t *testing.T) {
 	slow.Test(t, "it starts a released server")
 	registrytest.Holds(t, etcdclient.Registry{}, registrytest.Cluster(t, etcdclient.Registry{}), 2*time.Second)
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // Three real servers do what the workload asks of a registry.
-func TestDriver(t *testing.T) {
+func TestEurekaDriver(t *testing.T) {
 	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, eurekaclient.Registry{}, registrytest.Cluster(t, eurekaclient.Registry{}), 4*time.Second)
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // A real cluster of three does what the workload asks of a registry.
-func TestDriver(t *testing.T) {
+func TestNATSDriver(t *testing.T) {
 	slow.Test(t, "it runs a real cluster")
 	registrytest.Holds(t, natsclient.Registry{}, registrytest.Cluster(t, natsclient.Registry{}), 2*time.Second)
 }

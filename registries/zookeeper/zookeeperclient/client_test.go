@@ -20,7 +20,7 @@ import (
 )
 
 // A real ensemble of three does what the workload asks of a registry. Its sessions last 4 s at least.
-func TestDriver(t *testing.T) {
+func TestZooKeeperDriver(t *testing.T) {
 	slow.Test(t, "it runs a real cluster")
 	registry := zookeeperclient.Registry{}
 	registrytest.Holds(t, registry, registrytest.Cluster(t, registry), 4*time.Second)
