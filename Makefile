@@ -1,5 +1,4 @@
 # `make help` lists the main targets. Those for maintainers are in tools.mk.
-# Each is a short go command. They pass no flags to the compiler, so make and go share their build cache.
 
 GO     ?= go
 OUT    ?= runs
@@ -9,6 +8,15 @@ PREFIX ?= /usr/local
 
 jobs           := $(if $(JOBS),--jobs $(JOBS))
 SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(jobs)
+
+# Every go command gets the same flags. With the last one, a program finds this checkout, and builds others as make does.
+users_flags := $(shell $(GO) env GOFLAGS)
+users_cgo   := $(CGO_ENABLED)
+link_flags  := '-ldflags=-w -X "muster/model/gocommand.Checkout=$(CURDIR)"'
+own_flags   := $(shell grep "^['-]" model/gocommand/flags.txt) $(users_flags) $(link_flags)
+own_flags   := $(if $(findstring $(link_flags),$(users_flags)),$(users_flags),$(own_flags))
+export GOFLAGS     := $(own_flags)
+export CGO_ENABLED := $(or $(users_cgo),0)
 
 # The compiler and the linker are faster if they collect garbage only above a limit that few packages reach. On two
 # cores, the threads of a compiler or of a test would only compete.
@@ -31,11 +39,17 @@ endif
 build/muster test test-conformance test-slow: export GOFLAGS += $(fast_flags)
 test test-conformance test-slow: export GOGC ?= 400
 go_test = $(GO) test -vet=off -timeout 30m -toolexec 'env $(quick)'
+# $(call compile,WHAT,COMMAND) runs a go command that compiles, and shows its progress.
+compile = $(quick) tools/compile '$(1)' $(GO) $(2) -v $(parallel)
 
 .DEFAULT_GOAL := help
 .PHONY: simulate test-conformance live regress scenarios verify test build install clean help
 .PHONY: build/muster build/registry build/workload
 
+# Until build/muster is whole, this builds only the part that simulates. Any other command then builds the rest.
+comma   := ,
+is_whole = $(shell $(GO) version -m build/muster 2>/dev/null | grep -e -tags= | grep -v lean)
+simulate: tags = $(if $(fast)$(is_whole),,-tags=minimal$(comma)lean)
 simulate: build/muster ## simulate scenarios or groups (SCENARIO=failover SEED=7 SEEDS=20 JOBS=2 OUT=runs)
 	build/muster simulate $(SCENARIO) $(SIMULATE_FLAGS)
 
@@ -50,10 +64,15 @@ suite_flags += $(if $(system),-system '$(system)')
 suite_flags += $(if $(TARGET),-muster.target '$(TARGET)') $(if $(COMMANDS),-muster.commands '$(COMMANDS)')
 suite_flags += $(if $(ALLOW_FAULTS),-muster.allow-faults=$(ALLOW_FAULTS))
 test-conformance: $(fast) ## run the conformance suite in go test (SCENARIO='split my.yaml' SEEDS=4 TARGET=ip:port,…)
+	@$(call compile,the suite,list -export -test) ./conformance
 	$(go_test) -timeout 0 -v ./conformance -run TestGuarantees $(suite_flags) \
 	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)'
 
-live: build ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,… SYSTEM=FILE)
+# The user's own server is built with the user's own settings.
+live: GOFLAGS := $(users_flags)
+live: CGO_ENABLED := $(users_cgo)
+live: ## test a live cluster: a new one (SCENARIO=leader-killed), or one that runs (TARGET=ip:port,… SYSTEM=FILE)
+	@$(MAKE) -s build
 	build/muster live $(or $(SCENARIO),calm) $(SIMULATE_FLAGS) \
 	  $(if $(system),--$(system_flag) '$(system)') $(if $(TARGET),--target '$(TARGET)') \
 	  $(if $(COMMANDS),--commands '$(COMMANDS)') $(if $(ALLOW_FAULTS),--allow-faults=$(ALLOW_FAULTS))
@@ -79,7 +98,7 @@ left_out := ./tools/... ./packaging/... ./cmd/queue
 quick_packages = $(filter-out $(filter-out %/tools/repo,$(call tested,$(left_out))),$(call tested,$(first) ./...))
 test: $(fast) ## run the quick tests, as go test -short does (PACKAGES=./sim/...)
 ifeq ($(PACKAGES),)
-	@echo "compiling the tests …" && $(quick) $(GO) list $(parallel) -export -test $(quick_packages) >/dev/null
+	@$(call compile,the tests,list -export -test) $(quick_packages)
 	@$(go_test) $(short) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(quick_packages)
 	@echo "make test-slow adds the slow tests and the tools, and make test-modules tests the other modules."
 else
@@ -91,12 +110,12 @@ build: build/muster build/registry build/workload ## build muster, the node and 
 build/muster: $(fast)
 build/workload: stamp := -buildvcs=false
 build/muster build/registry build/workload:
-	@[ -f $@ ] || echo "building $@; the first time takes a minute or two …" >&2
-	@$(quick) $(GO) build $(parallel) -ldflags=-w $(stamp) -o $@ ./cmd/$(@F)
+	@$(call compile,$@,build) $(tags) $(stamp) -o $@ ./cmd/$(@F)
 
+build/fast.mod: GOFLAGS := $(own_flags)
 build/fast.mod: go.mod go.sum $(shell find sim/machine/unchecked sim/graft -type f)
 	@echo "preparing the WebAssembly runtime …" >&2
-	@GOFLAGS=-buildvcs=false $(GO) run ./sim/machine/unchecked/prepare build >/dev/null
+	@$(GO) run ./sim/machine/unchecked/prepare build >/dev/null
 
 install dist: export GOFLAGS += $(patched_flags) $(parallel)
 install: build/fast.mod build/licenses.txt ## install muster and the programs that it runs (PREFIX=$HOME/.local)

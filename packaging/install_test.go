@@ -93,6 +93,26 @@ func testInstalled(t *testing.T) {
 	said := shell(t, t.TempDir(), []string{"GOFLAGS="}, "cp -R '"+root(t)+"/cmd/muster/testdata/phonebook/.' . && "+
 		prefix+"/bin/muster simulate calm --system system.yaml")
 	require.Contains(t, said, ": passed")
+	runSuite(t, prefix, environment)
+}
+
+// runSuite runs simtest.Catalog in another module. Without a go command, only the installation can supply its programs.
+func runSuite(t *testing.T, prefix string, withoutGo []string) {
+	project := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(project, "suite_test.go"), []byte(`package suite
+
+import (
+	"testing"
+
+	"muster/simtest"
+)
+
+func TestSuite(t *testing.T) { simtest.Catalog(t, "", "calm") }
+`), 0o644))
+	shell(t, project, []string{"ROOT=" + root(t)},
+		`cp "$ROOT"/examples/echo/go.{mod,sum} . && go mod edit -replace "muster=$ROOT" && go test -c -o suite`)
+	said := shell(t, project, withoutGo, "PATH='"+prefix+"/bin':$PATH ./suite -test.v")
+	require.Regexp(t, `calm seed 1: passed(?s:.*)report +\S+/report.html`, said)
 }
 
 // requireLicences checks that an installation contains its licence files.
@@ -147,8 +167,8 @@ func TestToolOfAnotherModule(t *testing.T) {
 	server := t.TempDir()
 	published := filepath.Join(server, "muster")
 	environment := []string{
-		// As in CI, these only make builds faster.
-		"GOFLAGS=-gcflags=all=-dwarf=false -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=512MiB GOMAXPROCS=1'",
+		// These only make builds faster.
+		"GOFLAGS='-gcflags=all=-dwarf=false -l' -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=512MiB GOMAXPROCS=1'",
 		"GOPRIVATE=github.com/example", "HOME=" + t.TempDir(), "XDG_CACHE_HOME=",
 		goSetting(t, "GOMODCACHE"), goSetting(t, "GOCACHE"), goSetting(t, "GOENV"),
 		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://" + server + "/.insteadOf",

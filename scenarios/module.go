@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -10,16 +11,18 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
+	"muster/model/cache"
 	"muster/model/gocommand"
 )
 
 // ModuleRoot returns the tree that holds muster's programs. It looks for this module's go.mod in from and its parents.
-// Then it tries the tree installed with this program (see Packed), and the sources that it was built from, which may be
-// in Go's module cache.
+// Then it tries the tree installed with this program (see Packed), that of UseInstalled, and the sources that this
+// program was built from, which may be in Go's module cache.
 func ModuleRoot(from string) (string, error) {
-	return moduleRoot(from, packedTree(), OwnSources())
+	program, _ := os.Executable() // without it, there is no packed tree
+	installed, _ := installedTree.Load().(string)
+	return moduleRoot(from, treeOf(program), installed, OwnSources())
 }
 
 func moduleRoot(from string, others ...string) (string, error) {
@@ -40,7 +43,7 @@ func moduleRoot(from string, others ...string) (string, error) {
 		}
 	}
 	for _, folder := range others {
-		if ours, err := gocommand.IsOwnModule(folder); err == nil && ours {
+		if ours, err := gocommand.IsOwnModule(folder); err == nil && ours && folder != "" {
 			return folder, nil
 		}
 	}
@@ -60,19 +63,16 @@ func onlyNode(root string) bool {
 // OwnSources returns the source tree that this program was built from, or "" if it is gone.
 func OwnSources() string {
 	_, file, _, _ := runtime.Caller(0)
-	root := filepath.Dir(filepath.Dir(filepath.FromSlash(file)))
+	root := cmp.Or(gocommand.Checkout, filepath.Dir(filepath.Dir(filepath.FromSlash(file))))
 	if ours, err := gocommand.IsOwnModule(root); err != nil || !ours || !filepath.IsAbs(root) {
-		return "" // moved away, or the program was built with -trimpath
+		return "" // moved away, or the program was built with -trimpath outside make
 	}
 	return root
 }
 
-// packedTree returns ../lib/muster relative to this program, where make install and make dist put their output.
-func packedTree() string {
-	program, err := os.Executable()
-	if err == nil {
-		program, err = filepath.EvalSymlinks(program)
-	}
+// treeOf returns ../lib/muster relative to a program, where make install and make dist put their output.
+func treeOf(program string) string {
+	program, err := filepath.EvalSymlinks(program)
 	if err != nil {
 		return ""
 	}
@@ -104,29 +104,28 @@ func BuildProgram(ctx context.Context, root, pack, file string, flags ...string)
 	case <-ctx.Done():
 		return fmt.Errorf("build %s: %w", filepath.Base(file), ctx.Err())
 	}
-	own, variables := gocommand.OwnSettings()
-	arguments := slices.Concat([]string{"build"}, own, flags, []string{"-o", into, pack})
-	build := gocommand.New(ctx, root, variables, arguments...)
+	arguments := slices.Concat([]string{"build"}, flags, []string{"-o", into, pack})
+	build := gocommand.New(ctx, root, gocommand.OwnEnvironment(), arguments...)
 	if err := gocommand.Build(ctx, filepath.Base(file), build); err != nil {
 		return fmt.Errorf("build %s: %w", filepath.Base(file), err)
 	}
 	return nil
 }
 
-// BuildFolder returns the folder for build output: build under root, or a folder in the user's cache if root is in Go's
-// module cache.
+// BuildFolder returns the folder for the programs of a source tree. Only a program that make has built in that tree
+// writes to it. All others use a folder in the user's cache.
 func BuildFolder(root string) (string, error) {
-	info, err := os.Stat(root)
+	tree, err := os.Stat(root)
 	if err != nil {
 		return "", fmt.Errorf("source tree: %w", err)
 	}
-	// Permissions are not enough: with -modcacherw only the version in the name shows a cached module.
-	if info.Mode()&0o200 != 0 && !strings.Contains(filepath.Base(root), "@") {
-		return filepath.Join(root, "build"), nil
+	folder := filepath.Join(root, "build")
+	if Packed(root) {
+		return folder, nil
 	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return "", fmt.Errorf("finding a folder for build output: %w", err)
+	if checkout, err := os.Stat(gocommand.Checkout); err == nil && os.SameFile(tree, checkout) {
+		cache.Prune(folder)
+		return folder, nil
 	}
-	return filepath.Join(cache, "muster", "build", fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16]), nil
+	return cache.Path("build", fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16])
 }

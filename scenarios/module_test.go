@@ -1,16 +1,17 @@
 package scenarios
 
 import (
-	"debug/buildinfo"
 	"os"
 	"path/filepath"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/model/gocommand"
 	"muster/model/testing/slow"
+	"muster/sim/machine"
 )
 
 func TestModuleRoot(t *testing.T) {
@@ -40,56 +41,87 @@ func TestModuleRoot(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Join(root, "cmd", "workload"), 0o777))
 }
 
-func TestNothingIsBuiltInTheModuleCache(t *testing.T) {
+// withCheckout makes the program seem built by make in a folder, or without make if that is "".
+func withCheckout(t *testing.T, folder string) {
+	own := gocommand.Checkout
+	t.Cleanup(func() { gocommand.Checkout = own })
+	gocommand.Checkout = folder
+}
+
+// newTree returns a folder that looks like a checkout of muster, with a program in ./cmd.
+func newTree(t *testing.T) string {
+	root := t.TempDir()
+	require.NoError(t, os.CopyFS(root, fstest.MapFS{
+		"go.mod":      {Data: []byte("module " + gocommand.OwnModule() + "\n")},
+		"cmd/main.go": {Data: []byte("package main\n\nfunc main() {}\n")},
+	}))
+	return root
+}
+
+func TestOnlyMakeBuildsInACheckout(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	checkout := t.TempDir()
+	checkout := newTree(t)
+	withCheckout(t, checkout)
 	folder, err := BuildFolder(checkout)
 	require.NoError(t, err)
 	require.Equal(t, filepath.Join(checkout, "build"), folder)
 
-	versioned := filepath.Join(t.TempDir(), "muster@v1.2.3")
-	require.NoError(t, os.Mkdir(versioned, 0o755))
-	readOnly := t.TempDir()
-	require.NoError(t, os.Chmod(readOnly, 0o555))
-	for _, cached := range []string{versioned, readOnly} {
-		folder, err := BuildFolder(cached)
+	for _, builtIn := range []string{"", newTree(t)} {
+		withCheckout(t, builtIn)
+		folder, err := BuildFolder(checkout)
 		require.NoError(t, err)
-		require.NotContains(t, folder, cached)
-		require.Equal(t, "build", filepath.Base(filepath.Dir(folder)))
+		require.NotContains(t, folder, checkout)
 	}
 }
 
 // Outside make, the environment no longer has the flags that muster was built with.
-func TestProgramsAreBuiltWithTheFlagsOfThisOne(t *testing.T) {
+func TestProgramsAreBuiltWithTheFlagsOfMake(t *testing.T) {
 	slow.Test(t, "it links programs")
-	root := t.TempDir()
-	require.NoError(t, os.CopyFS(root, fstest.MapFS{
-		"go.mod":      {Data: []byte("module example.com/m\n")},
-		"cmd/main.go": {Data: []byte("package main\n\nfunc main() {}\n")},
-	}))
-	settings := func(program string) map[string]string {
-		built, err := buildinfo.ReadFile(program)
-		require.NoError(t, err)
-		all := map[string]string{}
-		for _, s := range built.Settings {
-			all[s.Key] = s.Value
-		}
-		return all
+	if gocommand.Checkout == "" || machine.LeavesOutChecks {
+		t.Skip("SKIPPED: run this with make, on linux/amd64")
 	}
-	build := func(flags string) map[string]string {
-		t.Setenv("GOFLAGS", "-buildvcs=false "+flags)
+	root := newTree(t)
+	// Equal IDs mean equal flags for the compiler and the linker.
+	build := func() string {
 		program := filepath.Join(t.TempDir(), "program")
-		require.NoError(t, BuildProgram(t.Context(), root, "./cmd", program))
-		return settings(program)
+		require.NoError(t, BuildProgram(t.Context(), root, "./cmd", program, "-buildvcs=false"))
+		id, err := gocommand.Output(gocommand.New(t.Context(), "", nil, "tool", "buildid", program))
+		require.NoError(t, err)
+		return id
 	}
-	self, err := os.Executable()
-	require.NoError(t, err)
-	own := settings(self)
+	checkout := gocommand.Checkout
+	withCheckout(t, "")
+	byMake := build()
 
-	require.Equal(t, "-s", build("-gcflags=" + own["-gcflags"] + " -ldflags=-s")["-ldflags"], "the user's flags win")
+	gocommand.Checkout = checkout
+	t.Setenv("GOFLAGS", "")
 	t.Setenv("CGO_ENABLED", "")
-	built := build("")
-	for _, key := range []string{"-gcflags", "-ldflags", "CGO_ENABLED"} {
-		require.Equal(t, own[key], built[key], key)
+	require.Equal(t, byMake, build())
+	t.Setenv("GOFLAGS", "-gcflags=-N")
+	require.NotEqual(t, byMake, build(), "the user's flags win")
+}
+
+func TestAnOriginCoversWhatProgramsAreBuiltFrom(t *testing.T) {
+	root := newTree(t)
+	for name, counts := range map[string]bool{
+		"sim/world.go": true, "reports/page.html": true, "go.mod": true,
+		"sim/world_test.go": false, "sim/testdata/a.go": false, "nodes/other/go.mod": false, "build/muster": false,
+	} {
+		before := Origin(root)
+		require.NoError(t, os.MkdirAll(filepath.Join(root, filepath.Dir(name)), 0o777))
+		require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte("module other\n"), 0o666))
+		require.Equal(t, counts, Origin(root) != before, name)
 	}
+	require.Empty(t, Origin(t.TempDir()))
+}
+
+func TestAProgramWithEditedSourcesHasNoOrigin(t *testing.T) {
+	root := newTree(t)
+	withCheckout(t, root)
+	require.Empty(t, OwnOrigin())
+	for _, name := range SourceFiles(root) {
+		require.NoError(t, os.Chtimes(filepath.Join(root, name), time.Time{}, time.Unix(1, 0)))
+	}
+	require.NotEmpty(t, OwnOrigin())
+	require.Equal(t, Origin(root), OwnOrigin())
 }

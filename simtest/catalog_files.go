@@ -11,6 +11,8 @@ import (
 
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runs"
+	"muster/model/cache"
+	"muster/model/progress"
 	"muster/scenarios"
 )
 
@@ -25,12 +27,12 @@ func suiteFolder(t *testing.T) (string, error) {
 	case keepsArtifacts():
 		return t.ArtifactDir(), nil
 	}
-	cache, err := cacheFolder("runs")
+	sum := sha256.Sum256([]byte(testFolder + "\n" + t.Name()))
+	folder, err := cache.Path("runs", fmt.Sprintf("%s-%x", runs.Word(t.Name()), sum[:3]))
 	if err != nil {
 		return "", fmt.Errorf("finding a place for the runs: %w; give one with -muster.out", err)
 	}
-	sum := sha256.Sum256([]byte(testFolder + "\n" + t.Name()))
-	return filepath.Join(cache, fmt.Sprintf("%s-%x", runs.Word(t.Name()), sum[:3])), nil
+	return folder, nil
 }
 
 // locate returns a path as it is if it exists. Otherwise it tries the root of the test's module, because go test runs a
@@ -57,15 +59,19 @@ func exists(path string) bool {
 // builtCommand caches the path of the muster command.
 var builtCommand once[string]
 
-// musterCommand builds the muster command, which draws the reports and makes the live runs. A test cannot link that
-// code, because users' go.sum files lack its modules.
+// musterCommand returns the muster command, which draws the reports and makes the live runs. A test cannot link that
+// code, because users' go.sum files lack its modules. Unless a matching one is installed, it builds one.
 func musterCommand(ctx context.Context) (string, error) {
 	return builtCommand.get("", func() (string, error) {
+		if program := scenarios.UseInstalled(); program != "" {
+			return program, nil
+		}
 		root, built, err := programs.SourceTree()
 		if err != nil {
 			return "", err
 		}
-		program := filepath.Join(built, "suite", "muster") // make builds build/muster with other flags
-		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, "-tags=minimal", "-buildvcs=false")
+		defer progress.IfSlow(progress.Stderr(), "building the muster command, because none in PATH matches this test …")()
+		program := filepath.Join(built, "suite", "muster")
+		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, "-tags=minimal,lean", "-buildvcs=false")
 	})
 }

@@ -102,7 +102,10 @@ func openRegistry(ctx context.Context, program string) (*open.System, error) {
 	return registries.get(program+"\n"+known, func() (*open.System, error) {
 		spec := specOf(program)
 		spec.Known.File = known
+		scenarios.UseInstalled()
+		stop := progress.IfSlow(progress.Stderr(), "building the registry and its clients for simulated machines …")
 		registry, err := open.New(ctx, spec, io.Discard)
+		stop()
 		switch {
 		case err != nil:
 			return nil, err
@@ -116,6 +119,9 @@ func openRegistry(ctx context.Context, program string) (*open.System, error) {
 		root, _, err := programs.SourceTree()
 		if err != nil {
 			return nil, err
+		}
+		if spec.Node == "" && scenarios.Packed(root) {
+			return registry, dependOnOwnSources()
 		}
 		return registry, readSources(ctx, cmp.Or(spec.Node, filepath.Join(root, "cmd", "registry")))
 	})

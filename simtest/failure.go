@@ -5,8 +5,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +14,7 @@ import (
 	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/internal/runner/runs"
+	"muster/model/cache"
 	"muster/model/run"
 	"muster/reports/brief"
 	"muster/simtest/simtestcore"
@@ -122,21 +121,15 @@ func (a *attempt) runFolder(t *testing.T) (run.Folder, error) {
 	if keepsArtifacts() {
 		return runs.Folder(t.ArtifactDir(), a.seed, runs.Word(a.test)), nil
 	}
-	cache, err := cacheFolder("runs")
+	folder, err := cache.Path("runs", runs.Word(a.pack))
 	if err != nil {
 		return "", fmt.Errorf("finding a place for the run folder: %w; use go test -artifacts", err)
 	}
-	return runs.Folder(filepath.Join(cache, runs.Word(a.pack)), a.seed, runs.Word(a.test)), nil
+	return runs.Folder(folder, a.seed, runs.Word(a.test)), nil
 }
 
 // keepsArtifacts reports whether go test was given -artifacts.
 func keepsArtifacts() bool {
 	artifacts := flag.Lookup("test.artifacts")
 	return artifacts != nil && artifacts.Value.String() == "true"
-}
-
-// cacheFolder returns one of muster's folders in the user's cache.
-func cacheFolder(name string) (string, error) {
-	cache, err := os.UserCacheDir()
-	return filepath.Join(cache, "muster", name), err
 }

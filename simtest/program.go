@@ -10,7 +10,9 @@ import (
 
 	"muster/internal/runner/assertions"
 	"muster/internal/runner/programs"
+	"muster/model/progress"
 	"muster/model/run"
+	"muster/scenarios"
 	"muster/sim"
 )
 
@@ -90,14 +92,14 @@ func (m *Machine) RestartWith(program string, arguments ...string) {
 // load builds and compiles a program. Builds are cached in the user's cache directory.
 func load(ctx context.Context, name string) (loadedProgram, error) {
 	return compiled.get(programs.Absolute(name), func() (loaded loadedProgram, _ error) {
-		if err := programs.Check(ctx, os.Stderr, buildTags, name); err != nil {
+		if err := programs.Check(ctx, progress.Stderr(), buildTags, name); err != nil {
 			return loaded, err
 		}
-		built, err := programs.Guest(ctx, os.Stderr, name, buildTags...)
+		built, err := programs.Guest(ctx, progress.Stderr(), name, buildTags...)
 		if err != nil {
 			return loaded, err
 		}
-		if loaded.Program, err = programs.Compile(ctx, os.Stderr, built); err == nil && loaded.Asserts() {
+		if loaded.Program, err = programs.Compile(ctx, progress.Stderr(), built); err == nil && loaded.Asserts() {
 			loaded.declared, err = assertions.Declared(ctx, built)
 		}
 		if err != nil {
@@ -117,6 +119,16 @@ func readSources(ctx context.Context, name string) error {
 		return err
 	}
 	return openAll(sources)
+}
+
+// dependOnOwnSources is like readSources, for an installed guest.
+func dependOnOwnSources() error {
+	root := scenarios.OwnSources()
+	files := scenarios.SourceFiles(root)
+	for i, name := range files {
+		files[i] = filepath.Join(root, name)
+	}
+	return openAll(files)
 }
 
 // openAll makes go test run the test again if one of these files or folders changes.

@@ -10,6 +10,7 @@ import (
 
 	"muster/internal/runner/runs"
 	"muster/internal/search"
+	"muster/model/cache"
 	"muster/model/host"
 	"muster/simtest/simtestcore"
 )
@@ -70,7 +71,7 @@ func (s *session) openCorpus() (*search.Search[simtestcore.Draw, simtestcore.Ent
 	}
 	binary, err := host.BuildHash()
 	if folder == "" && err == nil {
-		folder, err = cacheFolder("corpus")
+		folder, err = cache.Path("corpus")
 	}
 	if err != nil {
 		return nil, err

@@ -1,3 +1,5 @@
+//go:build !lean
+
 package main
 
 import "github.com/spf13/cobra"
@@ -6,7 +8,8 @@ import "github.com/spf13/cobra"
 //
 //  1. Put its logic in cmd/muster/NAME. Call open.Prepare, make jobs with System.Job, and pass them to
 //     Runner.All.
-//  2. Parse its flags in a file like sweep.go. If it simulates, set Annotations to simulating.
+//  2. Parse its flags in a file like sweep.go. If it simulates, set Annotations to simulating. Give the file the
+//     build constraint !lean.
 //  3. Print only to the command's own writers, which escape control characters. Pass a server's value that stands
 //     within a line through words.OneLine.
 //  4. List it here and in every_command_linux_test.go. Run make generate.
@@ -32,10 +35,10 @@ func addCommands(root *cobra.Command) {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
 			command.GroupID = group.title
-			addCPUProfile(command)
-			addCoverProfile(command)
-			limitFlags(command)
 			root.AddCommand(command)
 		}
 	}
 }
+
+// handOver does nothing, because this build has every command.
+func handOver([]string) error { return nil }

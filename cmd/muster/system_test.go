@@ -15,6 +15,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/gocommand"
 	"muster/model/run"
 	"muster/model/testing/slow"
 	"muster/reports"
@@ -23,7 +24,7 @@ import (
 
 // otherModule holds the flags for a build in another module. make's own may name muster's go.mod. These share the
 // packages that make has compiled.
-const otherModule = "GOFLAGS=-buildvcs=false -gcflags=all=-dwarf=false -ldflags=-w"
+var otherModule = gocommand.CacheFlags()
 
 // phonebook writes the system file of testdata/phonebook with some lines replaced or added.
 func phonebook(t *testing.T, lines ...string) string {

@@ -25,7 +25,7 @@ func Build(ctx context.Context, name string, command *exec.Cmd) error {
 	counting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	list := listingOf(command)
-	defer progress.Track(func() string { return name + ", " + countPackages(counting, list) })()
+	defer progress.Track(func() string { return "building " + name + ", " + countPackages(counting, list) })()
 
 	command.Env = slices.Concat(Quick, command.Environ()) // the user's own values win
 	if cores := runtime.GOMAXPROCS(0); cores <= fewCores {

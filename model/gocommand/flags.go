@@ -1,42 +1,53 @@
 package gocommand
 
 import (
+	"cmp"
+	_ "embed"
+	"fmt"
 	"os"
-	"runtime/debug"
-	"slices"
+	"regexp"
 	"strings"
 )
 
 // The go command compiles every package again for other flags. This file keeps builds on the flags that are cached.
 
-// OwnSettings returns the flags and the environment variables with which this program was compiled and linked. A build
-// of muster's sources with them finds the shared packages in the build cache. The user's own settings take precedence.
-func OwnSettings() (flags, variables []string) {
-	built, known := debug.ReadBuildInfo()
-	chosen := slices.ContainsFunc([]string{"-gcflags", "-ldflags", "-race"}, func(flag string) bool {
-		return strings.Contains(os.Getenv("GOFLAGS"), flag)
-	})
-	if !known || chosen {
-		return nil, nil
+// makeFlags has the flags with which make compiles muster, one on each line that is no comment.
+//
+//go:embed flags.txt
+var makeFlags string
+
+// Checkout is the source tree in which make has built this program, or "" if make has not. The linker sets it, because
+// make trims all paths from the compiler's output.
+var Checkout string
+
+// OwnEnvironment returns the variables for a build of muster's sources that shares the build cache with this program.
+// The user's own settings take precedence.
+func OwnEnvironment() []string {
+	if Checkout == "" {
+		return nil
 	}
-	for _, s := range built.Settings {
-		switch s.Key {
-		case "-gcflags", "-ldflags":
-			flags = append(flags, s.Key+"="+s.Value)
-		case "CGO_ENABLED":
-			if s.Value == "0" && os.Getenv(s.Key) == "" { // 1 would fail where there is no C compiler
-				variables = append(variables, s.Key+"=0")
-			}
+	var flags []string
+	for line := range strings.Lines(makeFlags) {
+		if !strings.HasPrefix(line, "#") {
+			flags = append(flags, strings.TrimSpace(line))
 		}
 	}
-	return flags, variables
+	link := fmt.Sprintf(`'-ldflags=-w -X "%s/model/gocommand.Checkout=%s"'`, OwnModule(), Checkout)
+	return []string{
+		"CGO_ENABLED=" + cmp.Or(os.Getenv("CGO_ENABLED"), "0"),
+		"GOFLAGS=" + strings.Join(append(flags, os.Getenv("GOFLAGS"), link), " "),
+	}
 }
+
+// Field matches a word of a list of arguments, such as GOFLAGS. As for the go command, quotes count only at the start
+// of a word.
+var Field = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 
 // CacheFlags is like NoFlags, but keeps those of the user's flags that select entries of the build cache.
 func CacheFlags() string {
 	flags := NoFlags
-	for flag := range strings.FieldsSeq(os.Getenv("GOFLAGS")) {
-		if flag == "-trimpath" || strings.HasPrefix(flag, "-gcflags=") {
+	for _, flag := range Field.FindAllString(os.Getenv("GOFLAGS"), -1) {
+		if flag == "-trimpath" || strings.HasPrefix(strings.TrimLeft(flag, `'"`), "-gcflags=") {
 			flags += " " + flag
 		}
 	}

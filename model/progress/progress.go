@@ -6,22 +6,31 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
 // A cached build ends within slowAfter and prints nothing. Other builds may take minutes, and report every repeatEvery.
 const (
 	slowAfter   = time.Second
-	repeatEvery = 20 * time.Second
+	repeatEvery = 10 * time.Second
 )
+
+// reporters counts the calls of IfSlow that have not been stopped.
+var reporters atomic.Int32
 
 // IfSlow prints line unless stop is called within a second. It then prints the elapsed time periodically, followed by
 // the results of details and the progress of any [Track]ed work.
 func IfSlow(to io.Writer, line string, details ...func() string) (stop func()) {
+	if to == io.Discard {
+		return func() {}
+	}
 	stopped, done := make(chan struct{}), make(chan struct{})
 	began := time.Now()
+	reporters.Add(1)
 	go func() {
 		defer close(done)
+		defer reporters.Add(-1)
 		select {
 		case <-time.After(slowAfter):
 			fmt.Fprintln(to, line)

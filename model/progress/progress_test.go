@@ -3,6 +3,7 @@ package progress
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,8 +37,25 @@ func TestNestedStepsShareTheDescriptionOfTheirWork(t *testing.T) {
 		time.Sleep(repeatEvery)
 		stopOuter()
 		stopInner()
-		const lines = "… 21s so far: shop, 1 of 9\n… 41s so far: shop, 2 of 9\n… 1m1s so far\n"
+		const lines = "… 11s so far: shop, 1 of 9\n… 21s so far: shop, 2 of 9\n… 31s so far\n"
 		require.Equal(t, "loading\n"+lines, outer.String())
 		require.Equal(t, "building\n"+lines, inner.String())
+	})
+}
+
+func TestWorkThatNoStepReportsReportsItself(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var said bytes.Buffer
+		defer func(own func() io.Writer) { Stderr = own }(Stderr)
+		Stderr = func() io.Writer { return &said }
+		defer IfSlow(io.Discard, "loading")()
+		stopWork := Track(func() string { return "building shop" })
+		time.Sleep(repeatEvery + slowAfter)
+		stopStep := IfSlow(&bytes.Buffer{}, "loading")
+		time.Sleep(repeatEvery)
+		stopStep()
+		stopWork()
+		time.Sleep(repeatEvery)
+		require.Equal(t, "… 10s so far: building shop\n", said.String())
 	})
 }

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -21,16 +22,35 @@ var tasks struct {
 	all []*task
 }
 
-// Track adds the result of describe to the periodic lines of every IfSlow, until stop is called. describe may be slow.
+// Track adds the result of describe to the periodic lines of every IfSlow, until stop is called. While there is none,
+// it prints such lines to [Stderr] itself. describe may be slow.
 func Track(describe func() string) (stop func()) {
 	t := &task{describe: describe}
 	tasks.Lock()
 	defer tasks.Unlock()
 	tasks.all = append(tasks.all, t)
+	stopped := make(chan struct{})
+	go t.report(stopped)
 	return func() {
+		close(stopped)
 		tasks.Lock()
 		defer tasks.Unlock()
 		tasks.all = slices.DeleteFunc(tasks.all, func(other *task) bool { return other == t })
+	}
+}
+
+// report prints the lines that no IfSlow prints.
+func (t *task) report(stopped <-chan struct{}) {
+	began := time.Now()
+	for {
+		select {
+		case <-stopped:
+			return
+		case <-time.After(repeatEvery):
+		}
+		if reporters.Load() == 0 {
+			fmt.Fprintf(Stderr(), "… %v so far: %s\n", time.Since(began).Round(time.Second), t.recentDescription())
+		}
 	}
 }
 

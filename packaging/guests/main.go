@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"muster/internal/runner/simulated"
+	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/machine"
@@ -59,7 +60,7 @@ func pack(ctx context.Context, into string) error {
 			return err
 		}
 	}
-	return nil
+	return os.WriteFile(filepath.Join(into, scenarios.OriginFile), []byte(scenarios.Origin(".")), 0o644)
 }
 
 // precompile writes wazero's machine code for a guest to a folder.

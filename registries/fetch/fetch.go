@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/model/cache"
 	"muster/model/filelock"
 	"muster/registries"
 	"muster/registries/checkout"
@@ -78,11 +79,9 @@ func Done(registry registries.Registry, version string) bool {
 
 // cached returns the cache folder for a name, and whether it exists.
 func cached(name string) (folder string, there bool, err error) {
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return "", false, fmt.Errorf("finding a folder for registries: %w", err)
+	if folder, err = cache.Path("registries", name); err != nil {
+		return "", false, err
 	}
-	folder = filepath.Join(cache, "muster", "registries", name)
 	_, err = os.Stat(folder)
 	if errors.Is(err, fs.ErrNotExist) {
 		return folder, false, nil

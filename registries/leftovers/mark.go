@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"muster/model/cache"
 )
 
 // Mark is a tag in the names and the environment of everything that belongs to one run, cluster or process.
@@ -164,8 +166,7 @@ var errNoRecords = errors.New("no folder for cleanup markers")
 
 // inRecords runs a function with a folder of records locked.
 func inRecords(kind string, do func(records string) error) error {
-	cache, err := os.UserCacheDir()
-	records := filepath.Join(cache, "muster", kind)
+	records, err := cache.Path(kind)
 	if err == nil {
 		err = os.MkdirAll(records, 0o700)
 	}

@@ -14,15 +14,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/google/renameio/v2"
 
+	"muster/model/cache"
 	"muster/model/filelock"
 	"muster/model/gocommand"
 	"muster/model/progress"
 	"muster/sim/guest/restructure"
-	"muster/sim/prune"
 )
 
 // Options configure a build.
@@ -36,8 +35,7 @@ type Options struct {
 	GoTest GoTest
 	// Dir is where the go command runs, in the module that the package belongs to; the current directory if empty.
 	Dir string
-	// Cache is the folder for built guests. Processes may share it. Above 4 GiB, the least recently used files are
-	// removed.
+	// Cache is the folder for built guests. Processes may share it.
 	Cache string
 	// Tags are build tags. The tag that switches on the assertions of the Antithesis SDK is added, unless one of them
 	// is no_antithesis_sdk.
@@ -103,13 +101,6 @@ func hashOf(content []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// A cache holds up to maxCached bytes, about thirty released servers. Files used within spareCached are never
-// removed.
-const (
-	maxCached   = 4 << 30
-	spareCached = time.Hour
-)
-
 // Build compiles a program for simulated machines. If nothing has changed since the last build, it does not run the go
 // command. If the go command rejects the sources, the error is a *CompileError, which Explain can examine.
 func Build(ctx context.Context, o Options) (Program, error) {
@@ -164,13 +155,12 @@ func (j *job) lock(ctx context.Context) (unlock func(), _ error) {
 		stop = progress.Track(func() string { return "waiting for another build of the same program" })
 	})
 	stop()
-	markUsed(file)
+	cache.Use(file)
 	return unlock, err
 }
 
 // build builds the program. The caller holds its lock.
 func (j *job) build(ctx context.Context) (Program, error) {
-	_ = prune.To(j.cache, maxCached, spareCached, time.Now()) // a cache that cannot be pruned still works
 	content, r, err := j.compileWithFallback(ctx)
 	if err != nil {
 		return Program{}, err
@@ -182,7 +172,7 @@ func (j *job) build(ctx context.Context) (Program, error) {
 		_ = os.Remove(j.compiled()) // the go command would take a damaged module for up to date again
 		return Program{}, err
 	}
-	markUsed(j.module)
+	cache.Use(j.module)
 	if r != nil {
 		j.issue(r, content, sum)
 	}
@@ -192,12 +182,6 @@ func (j *job) build(ctx context.Context) (Program, error) {
 // program describes the job's module.
 func (j *job) program(sum string, size int64) Program {
 	return Program{Name: j.name, Path: j.module, SHA256: sum, Size: size, Shims: j.listShims(), from: j.from}
-}
-
-// markUsed protects a file from pruning, by this process or another. Not all file systems record reads.
-func markUsed(file string) {
-	now := time.Now()
-	_ = os.Chtimes(file, now, now)
 }
 
 // noteOf returns the file that holds a word for the origin of a module, and its hash.
@@ -240,10 +224,6 @@ func Find(cache, name, sum string) (Program, error) {
 		"finding the guest %s: no build with SHA-256 %.12s… is in %s: its sources have changed", name, sum, cache)
 }
 
-// Quick is an environment that saves the Go compiler a seventh of its CPU time. It turns garbage collection off below a
-// limit that few packages reach.
-var Quick = gocommand.Quick
-
 // building serializes go build. Concurrent builds would each compile the uncached packages that they share, which is
 // most of the work.
 var building = make(chan struct{}, 1)
@@ -283,7 +263,7 @@ func (j *job) compile(ctx context.Context, p *plan, flags ...string) ([]byte, er
 		return nil, ctx.Err()
 	}
 	command := j.buildCommand(ctx, p, product, flags...)
-	command.Env = append(command.Env, Quick...) // make sets GOGC for the tests that call this
+	command.Env = append(command.Env, gocommand.Quick...) // make sets GOGC for the tests that call this
 	err = gocommand.Build(ctx, p.Packages.main(), command)
 	<-building
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"muster/model/cache"
 )
 
 // receipt records what a module was built from. While it holds, Build needs neither the go command nor the module's
@@ -66,8 +68,8 @@ func (j *job) upToDate() (Program, bool) {
 		return Program{}, false // Find would not find it
 	}
 	// Marking the file as used changes its stamp, so that is done only as often as pruning requires.
-	if stampOf(j.module) != r.Stamp || time.Since(time.Unix(0, r.Stamp.Modified)) > spareCached/2 {
-		markUsed(j.module)
+	if stampOf(j.module) != r.Stamp || time.Since(time.Unix(0, r.Stamp.Modified)) > cache.Spared/2 {
+		cache.Use(j.module)
 		r.Stamp = stampOf(j.module)
 		if content, err := os.ReadFile(j.module); err != nil || hashOf(content) != r.SHA256 {
 			return Program{}, false

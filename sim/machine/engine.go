@@ -11,12 +11,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
-	"time"
 
+	"muster/model/cache"
 	"muster/sim/internal/functab"
 	"muster/sim/internal/jit"
 	"muster/sim/internal/wasm"
-	"muster/sim/prune"
 )
 
 // Engine compiles and instantiates programs. It is meant to live as long as the host process, and is safe for
@@ -65,23 +64,9 @@ type instance interface {
 const maxMemory = 4<<30 - pageSize
 
 // DefaultCache returns the default folder for compiled code: muster/wazero in the user's cache directory.
-func DefaultCache() (string, error) {
-	dir, err := os.UserCacheDir()
-	if err != nil {
-		return "", fmt.Errorf("finding a folder for compiled code: %w", err)
-	}
-	return filepath.Join(dir, "muster", "wazero"), nil
-}
+func DefaultCache() (string, error) { return cache.Path("wazero") }
 
-// The cache is pruned to maxCached bytes, sparing files used within spareCached. Each version of a registry node takes
-// about 5 MB; on wazero 40 MB, or 100 MB with checks.
-const (
-	maxCached   = 4 << 30
-	spareCached = 10 * time.Minute
-)
-
-// NewEngine returns an engine that caches compiled code in a folder, which processes may share. Beyond 4 GiB
-// the least recently used code is removed.
+// NewEngine returns an engine that caches compiled code in a folder, which processes may share.
 //
 // With the build tag "unchecked" and its patched wazero, guests on wazero run about twice as fast without bounds
 // checks, if there is enough address space. A guest that uses package unsafe to reach outside its memory then crashes
@@ -112,7 +97,6 @@ func newEngine(cache string, alwaysChecked bool) (*Engine, error) {
 	if !alwaysChecked && !wazeroChosen() && runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
 		noteFallback(Translates())
 	}
-	e.prune()
 	if _, err := e.compiler(context.Background(), e.preferred()); err != nil {
 		return nil, err
 	}
@@ -150,9 +134,6 @@ func (e *Engine) fit(m *linearMemory) checking {
 	return checked
 }
 
-// prune bounds the cache, which works even if that fails.
-func (e *Engine) prune() { _ = prune.To(e.cache, maxCached, spareCached, time.Now()) }
-
 // store writes a file of the cache. The parts must include a checksum, because the file is not synced. It ignores
 // errors, which only cost the next process some time.
 func (e *Engine) store(path string, parts ...[]byte) {
@@ -170,7 +151,6 @@ func (e *Engine) store(path string, parts ...[]byte) {
 	if errors.Join(err, file.Close()) != nil || os.Rename(file.Name(), path) != nil {
 		_ = os.Remove(file.Name())
 	}
-	e.prune()
 }
 
 // Load compiles a program or returns its cached code. It keeps wasm, which must not be changed afterwards.

@@ -49,8 +49,8 @@ func defaultVersion(driver registries.Registry) Registry {
 			if err != nil {
 				return guest.Program{}, err
 			}
-			defer progress.IfSlow(os.Stderr, "building "+facts.Name+" for simulated machines; the first time takes "+
-				"a few minutes …")()
+			defer progress.IfSlow(progress.Stderr(), "building "+facts.Name+" for simulated machines; the first time "+
+				"takes a few minutes …")()
 			return release.Build(ctx, programs.ReleasedServer(facts, version), cache, os.Stderr)
 		},
 		Serves: func(ctx context.Context, dial registries.Dial, ip string) bool {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -42,6 +41,7 @@ func Nacos() Registry {
 
 // buildNode builds the node in muster's own module, so that its requirements do not affect the user's module.
 func buildNode(ctx context.Context) (guest.Program, error) {
+	scenarios.UseInstalled()
 	root, err := scenarios.ModuleRoot(".")
 	if err != nil {
 		root, err = requiredSources(ctx) // a test that was built with -trimpath does not know its sources
@@ -53,9 +53,10 @@ func buildNode(ctx context.Context) (guest.Program, error) {
 	if err != nil {
 		return guest.Program{}, err
 	}
-	defer progress.IfSlow(os.Stderr, "building muster's node for simulated machines …")()
+	defer progress.IfSlow(progress.Stderr(), "building muster's node for simulated machines …")()
 	return guest.Build(ctx, guest.Options{
 		Package: "./cmd/registry", Dir: root, Cache: filepath.Join(folder, "guests"), Tags: simulated.Tags,
+		Packed: scenarios.Packed(root),
 	})
 }
 

@@ -30,7 +30,10 @@ var layers = [][]string{
 // only narrows what the packages of a folder may import besides that folder.
 var only = map[string][]string{
 	// The simulator knows nothing of registries.
-	"sim": {"model/filelock", "model/gocommand", "model/progress", "model/seeded", "model/testing", "model/words"},
+	"sim": {
+		"model/cache", "model/filelock", "model/gocommand", "model/progress", "model/seeded", "model/testing",
+		"model/words",
+	},
 	// The queue distributes work without knowing what it is.
 	"internal/search/sweep": {"model/testing"},
 	"nodes":                 {"model"},

@@ -9,16 +9,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/google/renameio/v2"
 
-	"muster/internal/runner/programs"
-	"muster/sim/prune"
+	usercache "muster/model/cache"
 )
-
-// maxCached is the size of the cache in bytes, which is enough for some thousand runs.
-const maxCached = 256 << 20
 
 // cache stores values by keys, both as JSON. It only saves time, so it ignores all errors. gzip's checksum detects a
 // damaged file. Several processes may share the cache.
@@ -29,21 +24,11 @@ type cache struct {
 }
 
 func openCache(writeOnly bool) cache {
-	guests, err := programs.Cache()
-	folder := filepath.Join(filepath.Dir(guests), "compared")
+	folder, err := usercache.Path("compared")
 	if err != nil || os.MkdirAll(folder, 0o777) != nil {
 		return cache{}
 	}
-	c := cache{folder, writeOnly}
-	c.prune()
-	return c
-}
-
-// prune removes the oldest values beyond maxCached, except those of the last hour.
-func (c cache) prune() {
-	if c.folder != "" {
-		_ = prune.To(c.folder, maxCached, time.Hour, time.Now())
-	}
+	return cache{folder, writeOnly}
 }
 
 // path returns the file for a key, or "".
@@ -74,5 +59,6 @@ func (c cache) write(key, value any) {
 	writer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
 	if path := c.path(key); path != "" && json.NewEncoder(writer).Encode(value) == nil && writer.Close() == nil {
 		_ = renameio.WriteFile(path, packed.Bytes(), 0o666)
+		usercache.Prune(filepath.Dir(c.folder)) // a comparison may last for many hours
 	}
 }

@@ -53,9 +53,6 @@ func (ps *pairs) foreseesRescheduling(s scenarios.Scenario) bool {
 	})
 }
 
-// pairsPerPruning keeps a comparison of many hours from filling the disk with cached histories.
-const pairsPerPruning = 500
-
 // addPair takes in the exact comparison of a task.
 func (c *comparison) addPair(t task) {
 	p := &pair{candidate: t.candidate, seed: t.seed, Pair: t.pair, broken: t.changed.broken() && !t.base.broken()}
@@ -66,9 +63,6 @@ func (c *comparison) addPair(t task) {
 		t.diverged = p.Machines.To
 	}
 	c.pairs.all = append(c.pairs.all, p)
-	if len(c.pairs.all)%pairsPerPruning == 0 {
-		c.builds.cache.prune()
-	}
 	c.builds.Add(&c.pairs.evidence, p.Pair, t.changed.hits)
 }
 

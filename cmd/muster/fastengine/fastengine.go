@@ -68,7 +68,8 @@ func build(ctx context.Context, sources string, log io.Writer) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	command := gocommand.New(ctx, sources, []string{gocommand.NoFlags, "GOOS=", "GOARCH="},
+	variables := append([]string{gocommand.NoFlags, "GOOS=", "GOARCH="}, gocommand.OwnEnvironment()...)
+	command := gocommand.New(ctx, sources, variables,
 		slices.Concat([]string{"build"}, flags, []string{"-o", target, "./cmd/muster"})...)
 	if err := gocommand.Build(ctx, "muster", command); err != nil {
 		return "", err

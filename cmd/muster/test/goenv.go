@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -55,12 +54,9 @@ func goOutput(ctx context.Context, arguments ...string) ([]byte, error) {
 	return output, err
 }
 
-// field matches a word of a list of arguments. As for the go command, quotes count only at the start of a word.
-var field = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
-
 // fields splits a list of arguments.
 func fields(list string) ([]string, error) {
-	all := field.FindAllString(list, -1)
+	all := gocommand.Field.FindAllString(list, -1)
 	for i, word := range all {
 		if quote := word[:1]; quote == "'" || quote == `"` {
 			if len(word) < 2 || !strings.HasSuffix(word, quote) {

@@ -7,27 +7,22 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/google/renameio/v2"
 
 	"muster/internal/runner/rerun"
+	"muster/model/cache"
 	"muster/sim/guest"
-	"muster/sim/prune"
 )
 
 // A repeat command is too short to describe its run. So the steps of each reported failure are kept in the user's
 // cache, where the command finds them by its arguments. Without them, it runs all the same.
 
-// maxKept limits that folder, in bytes.
-const maxKept = 64 << 20
-
 // stepsFile returns where the steps of a run are kept.
 func (r *packageRun) stepsFile(s Selection, c Case) (string, error) {
-	cache, err := os.UserCacheDir()
 	key := sha256.Sum256(fmt.Appendf(nil, "%q %d %v %q",
 		[]string{r.pack.Dir, s.Run, s.Skip}, c.Seed, c.Load, [][]string{r.Tags, r.Flags, r.Arguments, r.Env}))
-	return filepath.Join(cache, "muster", "repeats", fmt.Sprintf("%x.json", key[:16])), err
+	return cache.Path("repeats", fmt.Sprintf("%x.json", key[:16]))
 }
 
 // keepSteps stores the steps of a failure. It ignores errors.
@@ -38,7 +33,6 @@ func (r *packageRun) keepSteps(t *Test, s Selection, c Case) {
 	}
 	encoded, _ := json.Marshal(rerun.StepsOf(context.Background(), r.binary.Program.Guest(), t.Visits))
 	_ = renameio.WriteFile(file, encoded, 0o666)
-	_ = prune.To(filepath.Dir(file), maxKept, time.Hour, time.Now())
 }
 
 // followEdits moves the delays to their present lines, if the command repeats a failure and the code has been edited

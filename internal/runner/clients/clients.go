@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/model/cache"
 	"muster/registries"
 	"muster/scenarios"
 	"muster/sim/guest"
@@ -32,9 +33,9 @@ type Program struct {
 	links map[string]string
 }
 
-// Generate returns the program for the adapter of a registry. root is the result of scenarios.ModuleRoot, and cache a
+// Generate returns the program for the adapter of a registry. root is the result of scenarios.ModuleRoot, and guests a
 // cache of guests. Several processes may call it at once.
-func Generate(ctx context.Context, facts registries.Facts, root, cache string) (Program, error) {
+func Generate(ctx context.Context, facts registries.Facts, root, guests string) (Program, error) {
 	if scenarios.Packed(root) {
 		root = filepath.Join(root, "src")
 	}
@@ -69,8 +70,8 @@ func Generate(ctx context.Context, facts registries.Facts, root, cache string) (
 
 	key := sha256.New()
 	fmt.Fprintf(key, "%q %q %q", files, m.links, adapter.Imports) // fmt sorts maps
-	// Pruning of the cache skips folders that start with an underscore.
-	top := filepath.Join(cache, "_clients", fmt.Sprintf("%s-%x", facts.Name, key.Sum(nil)[:6]))
+	top := filepath.Join(guests, "_clients", fmt.Sprintf("%s-%x", facts.Name, key.Sum(nil)[:6]))
+	cache.Use(top)
 	program := Program{Folder: filepath.Join(top, workload), links: m.links}
 	if _, err := os.Stat(top); !errors.Is(err, fs.ErrNotExist) {
 		return program, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/model/cache"
 	"muster/model/gocommand"
 )
 
@@ -49,12 +50,11 @@ func Build(ctx context.Context, name string, build *exec.Cmd) error {
 	if err := json.Unmarshal([]byte(printed), &tools); err != nil {
 		return fmt.Errorf("parsing the output of go env: %w", err)
 	}
-	cache, err := os.UserCacheDir()
+	key := sha256.Sum256(fmt.Append(nil, tools, redirections, string(addedSource)))
+	folder, err := cache.Path("clock", fmt.Sprintf("%x", key[:8]))
 	if err != nil {
 		return err
 	}
-	key := sha256.Sum256(fmt.Append(nil, tools, redirections, string(addedSource)))
-	folder := filepath.Join(cache, "muster", "clock", fmt.Sprintf("%x", key[:8]))
 	if err := os.MkdirAll(folder, 0o777); err != nil {
 		return err
 	}

@@ -14,17 +14,18 @@ import (
 // executable. If isNext is set, that is the build to which nodes are upgraded. A packed tree already has both.
 func BuildNode(ctx context.Context, root, into string, isNext bool) (string, error) {
 	name := "registry"
-	flags, variables := gocommand.OwnSettings()
+	var flags []string
 	if isNext {
 		name = "registry-next"
-		flags = append(flags, "-tags", "nextbuild")
+		flags = []string{"-tags", "nextbuild"}
 	}
 	executable, err := filepath.Abs(filepath.Join(into, "clocks", name))
 	if err != nil || scenarios.Packed(root) {
 		return executable, err
 	}
 	arguments := slices.Concat([]string{"build"}, flags, []string{"-o", executable, "./cmd/registry"})
-	if err := Build(ctx, name+" for clock faults", gocommand.New(ctx, root, variables, arguments...)); err != nil {
+	build := gocommand.New(ctx, root, gocommand.OwnEnvironment(), arguments...)
+	if err := Build(ctx, name+" for clock faults", build); err != nil {
 		return "", fmt.Errorf("build %s: %w", name, err)
 	}
 	return executable, nil

@@ -23,6 +23,7 @@ import (
 
 	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/simulated"
+	"muster/model/cache"
 	"muster/model/gocommand"
 	"muster/model/progress"
 	"muster/scenarios"
@@ -131,12 +132,11 @@ func Name(pack string) string {
 
 // Cache returns the folder for built guests, and creates it.
 func Cache() (string, error) {
-	cache, err := os.UserCacheDir()
+	folder, err := cache.Path("guests")
 	if err != nil {
-		return "", fmt.Errorf("finding a cache folder for guests: %w", err)
+		return "", err
 	}
-	cache = filepath.Join(cache, "muster", "guests")
-	return cache, os.MkdirAll(cache, 0o777)
+	return folder, os.MkdirAll(folder, 0o777)
 }
 
 // Options returns the build options for a package, given as a folder, an import path or PACKAGE@VERSION, which it
@@ -224,7 +224,10 @@ func native(
 	if err != nil {
 		return "", err
 	}
-	executable := filepath.Join(filepath.Dir(options.Cache), "native", name)
+	executable, err := cache.Path("native", name)
+	if err != nil {
+		return "", err
+	}
 	goCommand := func(arguments ...string) *exec.Cmd {
 		return gocommand.New(ctx, options.Dir, []string{gocommand.CacheFlags()},
 			append(arguments, "-tags", strings.Join(tags, ","), "--", options.Package)...)

@@ -8,12 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/google/renameio/v2"
 
+	"muster/model/cache"
 	"muster/sim"
-	"muster/sim/prune"
 )
 
 // Users commit the record of a Go test, so its size is limited. But preemption can cause 300 delays a second,
@@ -32,12 +31,8 @@ type packedFile struct {
 	Packed []byte `json:"packed"`
 }
 
-const (
-	// savedSums limits the fingerprint of a saved record.
-	savedSums = 512
-	// maxCached limits the complete records in the user's cache, in bytes.
-	maxCached = 256 << 20
-)
+// savedSums limits the fingerprint of a saved record.
+const savedSums = 512
 
 // Save writes the record to a file of at most limit bytes, which must be 4 kB or more. faults holds the sites of the
 // run's faults, and fixed the machines whose programs cannot be edited. Save returns a sentence if the file has only a
@@ -55,7 +50,7 @@ func (r Record) Save(file string, limit int, faults, fixed []string) (note strin
 	}
 	hash := sha256.Sum256(complete)
 	note = "the run's record is too large to commit in full, so only this computer's cache has its delays"
-	if err := cache(hash[:], complete); err != nil {
+	if err := keep(hash[:], complete); err != nil {
 		note = fmt.Sprintf("the run's record is too large to commit in full, and its delays were not cached: %v", err)
 	}
 	r.Complete, r.Delays, r.Followed, r.Anchors = hash[:], sim.Recorded{}, nil, r.Anchors.only(faults)
@@ -99,12 +94,11 @@ func (anchors Anchors) only(sites []string) Anchors {
 
 // cachedFile returns where the complete record with a hash is kept.
 func cachedFile(hash []byte) (string, error) {
-	folder, err := os.UserCacheDir()
-	return filepath.Join(folder, "muster", "records", fmt.Sprintf("%x.json.gz", hash)), err
+	return cache.Path("records", fmt.Sprintf("%x.json.gz", hash))
 }
 
-// cache keeps a compressed record in the user's cache.
-func cache(hash, compressed []byte) error {
+// keep stores a compressed record in the user's cache.
+func keep(hash, compressed []byte) error {
 	file, err := cachedFile(hash)
 	if err != nil {
 		return err
@@ -112,7 +106,6 @@ func cache(hash, compressed []byte) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
 		return err
 	}
-	_ = prune.To(filepath.Dir(file), maxCached, time.Hour, time.Now())
 	return renameio.WriteFile(file, compressed, 0o666)
 }
 

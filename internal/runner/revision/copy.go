@@ -40,9 +40,6 @@ func (c *copied) at(path string) string { return filepath.Join(c.root, path) }
 // folder returns the original of the folder that was given to Find.
 func (r Revision) folder() string { return filepath.Join(r.top, r.prefix) }
 
-// keptFor is how long a copy stays in the cache after its last use.
-const keptFor = 3 * 24 * time.Hour
-
 // ErrNoFolder is the error for a revision that lacks the folder that was given to Find.
 var ErrNoFolder = errors.New("has no folder")
 
@@ -70,9 +67,9 @@ func (r Revision) copy(ctx context.Context, cache string) (*copied, error) {
 	return c, nil
 }
 
-// create makes an entry of the cache appear at once, and removes the expired ones. A copy depends on much besides its
-// commit, such as git's configuration. So it is made each time and named after its content, and an earlier one with
-// that name keeps its builds.
+// create makes an entry of the cache appear at once. A copy depends on much besides its commit, such as git's
+// configuration. So it is made each time and named after its content, and an earlier one with that name keeps its
+// builds.
 func (c *copied) create(ctx context.Context, cache string) error {
 	cache, err := filepath.Abs(cache)
 	if err == nil {
@@ -102,16 +99,7 @@ func (c *copied) create(ctx context.Context, cache string) error {
 		return err
 	}
 	c.root = entry
-	if err := os.Chtimes(entry, now, now); err != nil {
-		return err
-	}
-	others, _ := os.ReadDir(cache) // a cache that cannot be pruned still works
-	for _, other := range others {
-		if info, err := other.Info(); err == nil && now.Sub(info.ModTime()) > keptFor {
-			_ = os.Rename(filepath.Join(cache, other.Name()), filepath.Join(scratch, other.Name()))
-		}
-	}
-	return nil
+	return os.Chtimes(entry, now, now)
 }
 
 // hashTree hashes the names, contents and link targets below a folder.

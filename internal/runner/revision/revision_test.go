@@ -5,7 +5,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -40,9 +39,6 @@ func TestCopyHasTheRevisionAndChangesNothing(t *testing.T) {
 	const state = `find . -type f -exec cksum {} + | sort`
 	top, cache := workTree(t), t.TempDir()
 	before := shell(t, top, state)
-	expired, then := filepath.Join(cache, "expired"), time.Now().Add(-2*keptFor)
-	require.NoError(t, os.Mkdir(expired, 0o777))
-	require.NoError(t, os.Chtimes(expired, then, then))
 
 	for _, c := range [][2]string{{"HEAD~", "first\nold\n"}, {"HEAD", "second\nnew\n"}, {"HEAD~", "first\nold\n"}} {
 		found, err := Find(t.Context(), filepath.Join(top, "node"), c[0])

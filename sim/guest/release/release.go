@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"muster/model/cache"
 	"muster/model/gocommand"
 	"muster/sim/guest"
 )
@@ -101,12 +102,12 @@ func moduleFolder(cache, name, version, variant string) string {
 		key := sha256.Sum256([]byte(variant))
 		name += fmt.Sprintf("-%x", key[:4])
 	}
-	// Cache pruning skips folders that start with an underscore.
 	return filepath.Join(cache, "_releases", name)
 }
 
 // create atomically makes a folder with what fill puts there, unless it exists.
 func create(folder string, fill func(work string) error) error {
+	cache.Use(folder)
 	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

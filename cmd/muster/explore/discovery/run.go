@@ -89,8 +89,7 @@ func (t *Test) Build(ctx context.Context, log io.Writer) error {
 		return err
 	}
 	t.executable, t.work = filepath.Join(built, "discovery.test"), built
-	own, variables := gocommand.OwnSettings()
-	arguments := append([]string{"test", "-c", "-vet=off", "-o", t.executable}, own...)
+	arguments := []string{"test", "-c", "-vet=off", "-o", t.executable}
 	if machine.LeavesOutChecks { // with the same engine, the test also finds the guests' machine code in the cache
 		flags, err := unchecked.Prepare(ctx, root, built)
 		if err != nil {
@@ -98,7 +97,7 @@ func (t *Test) Build(ctx context.Context, log io.Writer) error {
 		}
 		arguments = append(arguments, flags...)
 	}
-	build := gocommand.New(ctx, root, append(variables, "GOOS=", "GOARCH="),
+	build := gocommand.New(ctx, root, append(gocommand.OwnEnvironment(), "GOOS=", "GOARCH="),
 		append(arguments, "./cmd/muster/explore/discovery")...)
 	if err := gocommand.Build(ctx, "the test", build); err != nil {
 		return fmt.Errorf("building the test: %w", err)

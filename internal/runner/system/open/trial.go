@@ -15,6 +15,7 @@ import (
 
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
+	"muster/model/cache"
 	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/words"
@@ -68,11 +69,10 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 // keepFailedCheck copies a trial's folder to the user's cache, and returns the copy. It replaces the previous one
 // of that name, so that failures do not pile up.
 func keepFailedCheck(folder, name string) (string, error) {
-	cache, err := os.UserCacheDir()
+	kept, err := cache.Path("failed-checks", name)
 	if err != nil {
 		return "", err
 	}
-	kept := filepath.Join(cache, "muster", "failed-checks", name)
 	if err := os.MkdirAll(filepath.Dir(kept), 0o700); err != nil {
 		return "", err
 	}

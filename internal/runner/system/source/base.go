@@ -14,6 +14,7 @@ import (
 	"muster/internal/runner/revision"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
+	"muster/model/cache"
 	"muster/model/gocommand"
 )
 
@@ -127,10 +128,7 @@ func (b *Base) name(found revision.Revision) {
 }
 
 // revisions returns the folder for the copies of revisions.
-func revisions() (string, error) {
-	cache, err := programs.Cache()
-	return filepath.Join(filepath.Dir(cache), "revisions"), err
-}
+func revisions() (string, error) { return cache.Path("revisions") }
 
 // packageFolder returns the folder of a package that is given by its absolute folder or its import path. dependency is
 // set for an import path outside the main modules.

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package prune
+package cache
 
 import (
 	"io/fs"

@@ -1,4 +1,4 @@
-package prune
+package cache
 
 import (
 	"io/fs"

@@ -1,0 +1,39 @@
+//go:build lean
+
+package main
+
+import (
+	"context"
+	"os"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"muster/internal/runner/programs"
+	"muster/model/progress"
+)
+
+func addCommands(root *cobra.Command) {
+	root.AddCommand(newScenariosCommand(), newSimulateCommand(), newCheckCommand())
+}
+
+func (*simulateFlags) addAgainst(*cobra.Command) {}
+
+func withGoTestFlags(_ *cobra.Command, arguments []string) []string { return arguments }
+
+// handOver replaces this process with the whole muster, unless this build knows the command and all its flags. A
+// request for help counts as an unknown flag, so that the help is complete.
+func handOver(arguments []string) error {
+	command, flags, err := newRoot().Find(withStandardSpelling(arguments))
+	isOwn := err == nil && command.HasParent() && command.Name() != "help"
+	if isOwn && command.ParseFlags(flags) == nil {
+		return nil
+	}
+	stop := progress.IfSlow(os.Stderr, "building the other commands of muster …")
+	whole, err := programs.Tool(context.Background(), "muster")
+	stop()
+	if err != nil {
+		return err
+	}
+	return syscall.Exec(whole, os.Args, os.Environ())
+}

@@ -1,0 +1,110 @@
+package scenarios
+
+import (
+	"context"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/mod/sumdb/dirhash"
+)
+
+// An origin says what a muster was built from: the hash of its sources, a space, and the release of Go.
+
+const (
+	// OriginFlag makes the muster command print its origin.
+	OriginFlag = "--print-origin"
+	// OriginFile holds the origin of a packed tree, among its guests.
+	OriginFile = "origin"
+)
+
+// SourceFiles returns the paths of the files in a tree that muster's programs are built from, relative to it. A checkout
+// has the same ones as its module.
+func SourceFiles(root string) []string {
+	files := []string{"go.mod"}
+	tree := os.DirFS(root)
+	for _, top := range []string{
+		"checker", "cmd", "conformance", "internal", "model", "nodes", "registries", "reports", "scenarios", "sim",
+		"simtest",
+	} {
+		_ = fs.WalkDir(tree, top, func(name string, entry fs.DirEntry, err error) error {
+			if err != nil {
+				return nil // the hash then matches no other
+			}
+			if entry.IsDir() {
+				if _, err := fs.Stat(tree, name+"/go.mod"); err == nil || entry.Name() == "testdata" {
+					return fs.SkipDir
+				}
+			} else if !strings.HasSuffix(name, "_test.go") {
+				files = append(files, name)
+			}
+			return nil
+		})
+	}
+	return files
+}
+
+// Origin returns the origin of a muster that this Go builds from a tree, or "" if the tree cannot be read.
+func Origin(root string) string {
+	sum, err := dirhash.Hash1(SourceFiles(root), func(name string) (io.ReadCloser, error) {
+		return os.Open(filepath.Join(root, name))
+	})
+	if err != nil || root == "" {
+		return ""
+	}
+	return sum + " " + runtime.Version()
+}
+
+// OwnOrigin returns the origin of this program, or "" if its sources are gone or have been edited since.
+func OwnOrigin() string {
+	program, _ := os.Executable() // without it, there is no time to compare
+	if origin, err := os.ReadFile(filepath.Join(treeOf(program), "build", "guests", OriginFile)); err == nil {
+		return string(origin)
+	}
+	modifiedAt := func(path string) (at time.Time) {
+		if info, err := os.Stat(path); err == nil {
+			at = info.ModTime()
+		}
+		return at
+	}
+	sources := OwnSources()
+	builtAt := modifiedAt(program)
+	isNewer := func(name string) bool { return modifiedAt(filepath.Join(sources, name)).After(builtAt) }
+	if slices.ContainsFunc(SourceFiles(sources), isNewer) {
+		return ""
+	}
+	return Origin(sources)
+}
+
+// installedTree is the packed tree that UseInstalled has found.
+var installedTree atomic.Value
+
+// UseInstalled returns the muster command in PATH if it was built from the same sources as this program, and otherwise
+// "". If that command came with guests that the same Go has built, ModuleRoot prefers them to the sources from now on.
+var UseInstalled = sync.OnceValue(func() string {
+	program, err := exec.LookPath("muster")
+	if err != nil {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	printed, err := exec.CommandContext(ctx, program, OriginFlag).Output()
+	theirs := strings.TrimSpace(string(printed))
+	ours := Origin(OwnSources())
+	sum, _, _ := strings.Cut(ours, " ")
+	if err != nil || !strings.HasPrefix(theirs, sum+" ") {
+		return ""
+	}
+	if theirs == ours { // another Go would give a seed another run
+		installedTree.Store(treeOf(program))
+	}
+	return program
+})
