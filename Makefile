@@ -12,7 +12,9 @@ SIMULATE_FLAGS := --seed $(SEED) --seeds $(SEEDS) --out $(OUT) $(jobs)
 # Every go command gets the same flags. With the last one, a program finds this checkout, and builds others as make does.
 users_flags := $(shell $(GO) env GOFLAGS)
 users_cgo   := $(CGO_ENABLED)
-link_flags  := '-ldflags=-w -X "muster/model/gocommand.Checkout=$(CURDIR)"'
+space       := $(subst ,, )
+checkout    := $(subst $(space),%20,$(subst ',%27,$(subst ",%22,$(subst %,%25,$(CURDIR)))))
+link_flags  := '-ldflags=-w -X muster/model/gocommand.escapedCheckout=$(checkout)'
 own_flags   := $(shell grep "^['-]" model/gocommand/flags.txt) $(users_flags) $(link_flags)
 own_flags   := $(if $(findstring $(link_flags),$(users_flags)),$(users_flags),$(own_flags))
 export GOFLAGS     := $(own_flags)

@@ -26,8 +26,8 @@ const (
 	OriginFile = "origin"
 )
 
-// SourceFiles returns the paths of the files in a tree that muster's programs are built from, relative to it. A checkout
-// has the same ones as its module.
+// SourceFiles returns the paths of the files in a tree that muster's programs are built from, relative to it. A
+// checkout has the same ones as its module.
 func SourceFiles(root string) []string {
 	files := []string{"go.mod"}
 	tree := os.DirFS(root)

@@ -70,8 +70,9 @@ func musterCommand(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		defer progress.IfSlow(progress.Stderr(), "building the muster command, because none in PATH matches this test …")()
+		defer progress.IfSlow(progress.Stderr(), "building the muster command, because none in PATH matches …")()
 		program := filepath.Join(built, "suite", "muster")
-		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, "-tags=minimal,lean", "-buildvcs=false")
+		flags := []string{"-tags=minimal,lean", "-buildvcs=false"}
+		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, flags...)
 	})
 }

@@ -91,7 +91,9 @@ func (g group) prune(root string, now time.Time) {
 			total += e.size
 		}
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return cmp.Or(a.usedAt.Compare(b.usedAt), cmp.Compare(a.path, b.path)) })
+	slices.SortFunc(entries, func(a, b entry) int {
+		return cmp.Or(a.usedAt.Compare(b.usedAt), cmp.Compare(a.path, b.path))
+	})
 	for _, e := range entries {
 		idle := now.Sub(e.usedAt)
 		isSurplus := total > g.maxBytes && idle >= e.spared

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"net/url"
 	"os"
 	"regexp"
 	"strings"
@@ -16,9 +17,12 @@ import (
 //go:embed flags.txt
 var makeFlags string
 
-// Checkout is the source tree in which make has built this program, or "" if make has not. The linker sets it, because
-// make trims all paths from the compiler's output.
-var Checkout string
+// escapedCheckout is set by the linker. Spaces and quotes are escaped as in a URL, for the sake of GOFLAGS.
+var escapedCheckout string
+
+// Checkout is the source tree in which make has built this program, or "" if make has not. The program cannot find it
+// otherwise, because make trims all paths from the compiler's output.
+var Checkout, _ = url.PathUnescape(escapedCheckout)
 
 // OwnEnvironment returns the variables for a build of muster's sources that shares the build cache with this program.
 // The user's own settings take precedence.
@@ -32,7 +36,7 @@ func OwnEnvironment() []string {
 			flags = append(flags, strings.TrimSpace(line))
 		}
 	}
-	link := fmt.Sprintf(`'-ldflags=-w -X "%s/model/gocommand.Checkout=%s"'`, OwnModule(), Checkout)
+	link := fmt.Sprintf("'-ldflags=-w -X %s/model/gocommand.escapedCheckout=%s'", OwnModule(), escapedCheckout)
 	return []string{
 		"CGO_ENABLED=" + cmp.Or(os.Getenv("CGO_ENABLED"), "0"),
 		"GOFLAGS=" + strings.Join(append(flags, os.Getenv("GOFLAGS"), link), " "),

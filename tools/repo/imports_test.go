@@ -185,6 +185,18 @@ func TestMusterLinksLittle(t *testing.T) {
 	}
 }
 
+func TestTheLeanBuildLeavesOutSearchesAndTheirLibraries(t *testing.T) {
+	t.Chdir(root)
+	output, err := exec.Command("go", "list", "-tags=minimal,lean", "-deps", "./cmd/muster").Output()
+	require.NoError(t, err, "go list")
+	require.Contains(t, strings.Fields(string(output)), "muster/cmd/muster/simulate")
+	for _, part := range []string{
+		"google.golang.org/", "github.com/nats-io/", "go/types", "muster/internal/search/explore", "muster/nodes/rpc",
+	} {
+		assert.False(t, strings.Contains(string(output), "\n"+part), "make simulate would compile %s", part)
+	}
+}
+
 // TestSimtestNeedsNoFurtherModule keeps users' go.sum complete: their tests stop building if simtest gains a module.
 func TestSimtestNeedsNoFurtherModule(t *testing.T) {
 	t.Chdir(root)
