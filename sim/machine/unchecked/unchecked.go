@@ -26,7 +26,7 @@ const wazeroPath = "github.com/tetratelabs/wazero"
 var wazeroFiles embed.FS
 
 // releasesText is the graft.Accepted table of the wazero releases that wazeroFiles fit. To update it, run
-// go test -run TestReleases -accept v1.12.0,…
+// go test -run TestWazeroReleases -accept v1.12.0,…
 //
 //go:embed releases.txt
 var releasesText string
