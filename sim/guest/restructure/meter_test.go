@@ -80,7 +80,7 @@ func TestMeterRefuses(t *testing.T) {
 	_, err := Meter([]byte("#!/bin/sh"))
 	require.ErrorContains(t, err, "metering a WebAssembly module: missing the header of a version 1 WebAssembly module")
 	_, err = Meter(assemble("go1.28", countdown().body(), callee))
-	require.ErrorContains(t, err, "only go1.26 or go1.27 is supported")
+	require.ErrorContains(t, err, "only go1.27 is supported")
 }
 
 func TestMeterChargesThePathTaken(t *testing.T) {

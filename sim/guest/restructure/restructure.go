@@ -8,13 +8,8 @@ import (
 	"muster/sim/internal/wasm"
 )
 
-// GoVersion is the oldest supported Go version.
-//
-// Deprecated: several versions are supported. Module's error for any other version lists them.
-const GoVersion = "go1.26"
-
 // goVersions lists the supported Go versions.
-var goVersions = []string{"go1.26", "go1.27"}
+var goVersions = []string{"go1.27"}
 
 // Stats counts a module's functions by outcome.
 type Stats struct {
