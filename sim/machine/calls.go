@@ -42,13 +42,13 @@ func (e exporter) export(name, parameters, result string, f func(p *Process, a a
 }
 
 // call runs the function. stack holds the arguments and receives the result.
-func (f function) call(p *Process, stack []uint64) {
-	for i, letter := range f.parameters {
+func (f *function) call(p *Process, stack []uint64) {
+	for i, letter := range []byte(f.parameters) {
 		if letter == 'i' {
 			stack[i] = uint64(uint32(stack[i])) // wazero leaves garbage in the upper half
 		}
 	}
-	if f.module != scheduleModule {
+	if f.module != scheduleModule && f.module != intrinsicModule {
 		p.spinning.calls++
 		p.spendWork(callWork)
 		if p.watched != 0 { // the calls that precede the runtime's first clock read take no further time
@@ -73,6 +73,7 @@ func functions() (all []function) {
 	exportLinuxCall(sim)
 	exportScheduleCalls(exporter{scheduleModule, &all})
 	exportOverslept(exporter{scheduleModule, &all})
+	exportIntrinsics(exporter{intrinsicModule, &all})
 	return all
 }
 

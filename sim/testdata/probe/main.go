@@ -23,6 +23,7 @@ var probes = map[string]func(args []string) error{
 	"fetch":       fetch,
 	"full":        manyFiles,
 	"hog":         hog,
+	"intrinsics":  intrinsics,
 	"journal":     journal,
 	"lookups":     lookUps,
 	"orders":      orders,

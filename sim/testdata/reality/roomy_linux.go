@@ -32,7 +32,7 @@ func roomyMaps() {
 			must(unix.Pread(files[i], read, 0))
 			must(os.Stdout.Write(line))
 			say("mapped", string(read), bytes.IndexByte(line, '\n'), bytes.Index(line, []byte("some")),
-				bytes.IndexByte(line, 0x80), bytes.Compare(line, []byte(text)),
+				bytes.IndexByte(line, 0x80), bytes.Compare(line, []byte(text)), bytes.IndexByte(m, '\n'),
 				unix.Madvise(m[size/2:], unix.MADV_RANDOM), unix.Msync(m, unix.MS_ASYNC), unix.Munmap(m))
 		}
 	}
