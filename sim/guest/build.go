@@ -229,7 +229,7 @@ func Find(cache, name, sum string) (Program, error) {
 var building = make(chan struct{}, 1)
 
 // No debugger reads a guest, and DWARF is a tenth of compiling. The runtime marks some names as open to go:linkname
-// only in its files for Linux.
+// only in its files for Linux. For -wb=false, see _library/runtime/sim_collect.go.
 const (
 	linkerArguments = "-w -checklinkname=0"
 	linkerFlags     = "-ldflags=" + linkerArguments
@@ -237,7 +237,7 @@ const (
 
 // buildCommand returns the go command that builds the program into the file product.
 func (j *job) buildCommand(ctx context.Context, p *plan, product string, flags ...string) *exec.Cmd {
-	flags = slices.Concat([]string{"-trimpath", "-gcflags=all=-dwarf=false", linkerFlags, "-o", product},
+	flags = slices.Concat([]string{"-trimpath", "-gcflags=all=-dwarf=false -wb=false", linkerFlags, "-o", product},
 		j.goTest.toolFlags(), flags)
 	if j.test {
 		return j.command(ctx, "test", p.Overlay, append(flags, "-c", "-vet=off")...)

@@ -64,3 +64,14 @@ func growByCopying(data []byte, size uint64) []byte {
 	copy(grown, data)
 	return grown
 }
+
+// minExtraGarbage is how many bytes a program with a small heap may allocate beyond Go's usual goal.
+const minExtraGarbage = 8 << 20
+
+// heapGoal returns the size at which a program collects its heap. It raises Go's usual goal by the live heap or by
+// minExtraGarbage, whichever is more. That addition begins at 1 MiB and doubles with each collection, so that the quiet
+// machines of a large cluster stay small. It ends at a quarter of the memory limit, so that no program runs out by it.
+func heapGoal(usual, live, collections, limit uint64) uint64 {
+	extra := min(max(live, minExtraGarbage), 1<<20<<min(collections, 12))
+	return max(usual, min(usual+extra, limit/4))
+}

@@ -370,6 +370,9 @@ func exportScheduleCalls(e exporter) {
 		p.putUint64(a[3], uint64(skip))
 		return uint64(delay)
 	})
+	e.export("heap_goal", "IIi", "I", func(p *Process, a arguments) uint64 {
+		return heapGoal(a[0], a[1], a[2], p.heapLimit())
+	})
 	e.export("overtime", "", "", func(p *Process, _ arguments) uint64 {
 		p.overtime()
 		return 0

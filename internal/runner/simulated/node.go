@@ -66,7 +66,6 @@ func (p *Programs) OwnNode() bool { return p.nodes().system.Server.Is(system.Kin
 // and must print history records.
 func (p *Programs) UseWorkload(ctx context.Context, workload guest.Program) (err error) {
 	p.workload, p.guests[1], err = compile(ctx, workload, sim.Load)
-	p.workload.Env = guestEnv
 	return err
 }
 

@@ -34,10 +34,6 @@ type Programs struct {
 // Tags are the build tags of muster's guests. Omitting gRPC's unused tracing saves a fifth of the code and memory.
 var Tags = []string{"grpcnotrace"}
 
-// guestEnv is the environment of muster's guests. GOGC=200 costs a few megabytes per machine and saves a tenth of the
-// CPU time under load. Higher values lose as much in cache misses as they gain.
-var guestEnv = []string{"GOGC=200"}
-
 // BuildPrograms builds the node and the workload of the source tree at root as guests. It caches them under
 // scenarios.BuildFolder, and builds only what has changed.
 func BuildPrograms(ctx context.Context, root string) (*Programs, error) {
@@ -77,7 +73,6 @@ func FindPrograms(ctx context.Context, root string, had []run.Guest) (*Programs,
 			return sim.Program{}, run.Guest{}, err
 		}
 		program, _, err := compile(ctx, found, sim.Load)
-		program.Env = guestEnv
 		return program, had[i], err
 	}
 	p.next.build = func(ctx context.Context) (sim.Program, run.Guest, error) {
@@ -114,9 +109,7 @@ func buildOwn(ctx context.Context, options guest.Options, load loader) (sim.Prog
 	if err != nil {
 		return sim.Program{}, run.Guest{}, err
 	}
-	program, named, err := compile(ctx, built, load)
-	program.Env = guestEnv
-	return program, named, err
+	return compile(ctx, built, load)
 }
 
 // build builds the workload and, if withNode is set, the node. how holds the options common to both.

@@ -56,7 +56,7 @@ func ServerOf(registry registries.Registry, version string) Server {
 		return launch{command.Arguments[1:], command.Environment, command.Files, effect.Changes}, nil
 	}
 	server := Server{
-		Env: slices.Concat(facts.Guest.Environment, guestEnv), Port: facts.Ports[0], Scheme: "http",
+		Env: slices.Clone(facts.Guest.Environment), Port: facts.Ports[0], Scheme: "http",
 		launcher: launcher, parseLog: facts.Guest.Hear, Checksummed: facts.Guest.Checksummed, secrets: facts.Secrets,
 	}
 	server.system.Timers = system.Registry(registry, version).Timers

@@ -12,6 +12,7 @@ var probes = map[string]func(args []string) error{
 	"append":      appendForEver,
 	"back":        back,
 	"born":        born,
+	"churn":       churn,
 	"clock":       clock,
 	"collect":     collect,
 	"crash":       crash,

@@ -137,7 +137,7 @@ func nativeLoad50(b *testing.B) {
 	}
 	simulation := begin(simulated.New(guests, simulated.Options{}))
 	likeGuests(b)
-	b.Setenv("GOGC", "200") // as the simulated stage does
+	b.Setenv("GOGC", "200") // about what guests do
 	native := begin(live.New(system.OwnNode().OnProcesses(), live.Options{Programs: programs, Loopback: true}))
 	againstNative(b, "native-load50", endless.Cluster.Nodes+1, 10*time.Second, func(d time.Duration) error {
 		return simulation.To(b.Context(), simulation.Now()+d)

@@ -2,9 +2,11 @@
 
 package runtime
 
+import "unsafe"
+
 // Go collects garbage in goroutines of its own, and blocks the others while they help. The order of a program's
 // goroutines would then depend on how much it allocates. Here the goroutine that triggers a collection does all of it,
-// and no other goroutine runs meanwhile.
+// and no other goroutine runs meanwhile. So guests need no write barriers, and are compiled without them.
 
 //graft:keep gcStartOriginal
 func gcStart(trigger gcTrigger) {
@@ -40,6 +42,34 @@ func machineMark(gp *g) {
 }
 
 func gcBgMarkStartWorkers() {}
+
+// machine_heapGoal returns the size of the heap at which to collect, given Go's own goal (sim/machine/memory.go).
+//
+//go:wasmimport schedule heap_goal
+func machine_heapGoal(usual, live uint64, collections uint32) uint64
+
+// commit leaves the heap goal to the simulator, unless the program has tuned its collector.
+//
+//graft:keep commitOriginal
+func (c *gcControllerState) commit(isSweepDone bool) {
+	c.commitOriginal(isSweepDone)
+	if c.gcPercent.Load() == 100 && gogetenv("GOGC") == "" {
+		c.gcPercentHeapGoal.Store(machine_heapGoal(c.gcPercentHeapGoal.Load(), c.heapMarked, work.cycles.Load()))
+	}
+}
+
+// grow clears a span of small objects at once, which is faster than a call and a cache miss for each object.
+//
+//graft:keep growOriginal
+func (c *mcentral) grow() *mspan {
+	const maxCleared = 512 // larger objects are often buffers, which need no clearing
+	s := c.growOriginal()
+	if s != nil && s.needzero != 0 && s.elemsize <= maxCleared {
+		memclrNoHeapPointers(unsafe.Pointer(s.base()), uintptr(s.nelems)*s.elemsize)
+		s.needzero = 0
+	}
+	return s
+}
 
 // wake leaves the scavenger asleep. WebAssembly cannot return memory.
 func (s *scavengerState) wake() {}
