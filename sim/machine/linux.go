@@ -3,6 +3,7 @@ package machine
 import (
 	"bytes"
 	_ "embed"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strconv"
@@ -159,19 +160,21 @@ func exportLinuxCall(e exporter) {
 	calls := linuxCalls()
 	e.export("syscall", "i", "I", func(p *Process, a arguments) uint64 {
 		at, r := a[0], &p.request
-		*r = request{address: at, state: p.int64(at + requestState)}
+		fields := p.bytes(at, requestAmount)
+		number := binary.LittleEndian.Uint64(fields)
+		*r = request{address: at, state: int64(binary.LittleEndian.Uint64(fields[requestState:]))}
 		for i := range r.arguments {
-			r.arguments[i] = uint64(p.int64(at + requestArguments + 8*uint64(i)))
+			r.arguments[i] = binary.LittleEndian.Uint64(fields[requestArguments+8*i:])
 		}
 		var result int64
 		var err errno
-		if number := uint64(p.int64(at)); number < uint64(len(calls)) && calls[number] != nil {
+		if number < uint64(len(calls)) && calls[number] != nil {
 			result, err = calls[number](p, r)
 		} else {
 			result, err = p.unimplemented(r, "system call "+strconv.FormatUint(number, 10), enosys)
 		}
 		if p.probe != nil {
-			p.probe.called(uint64(p.int64(at)), r, err)
+			p.probe.called(number, r, err)
 		}
 		if p.kernel.Disk.HasChanges() {
 			p.DiskChanged()

@@ -76,12 +76,20 @@ func (m *module) newMetering(imports []wasm.Import) metering {
 	return meter
 }
 
+// unmetered are the prefixes of frequent functions whose loops are too short to be worth the cost of the meter.
+var unmetered = bytes.Fields([]byte(`runtime.mallocgc runtime.__mspan_.writeHeapBitsSmall runtime.mapaccess
+	runtime.mapassign runtime.selectgo runtime.machine runtime.__machineTable runtime.__timer runtime.__itabTableType`))
+
+func hasAnyPrefix(name []byte, prefixes [][]byte) bool {
+	return slices.ContainsFunc(prefixes, func(prefix []byte) bool { return bytes.HasPrefix(name, prefix) })
+}
+
 // apply meters the rewriter's function. It is the last step, so nothing decodes the result again.
 func (m metering) apply(r *rewriter, function int) {
-	if r.err != nil {
+	overtime, name, signature := m.overtime, m.names[function], m.module.signature(function)
+	if r.err != nil || hasAnyPrefix(name, unmetered) {
 		return
 	}
-	overtime, name, signature := m.overtime, m.names[function], m.module.signature(function)
 	// A call makes a loop slower even if it is never taken. The runtime's loops are hot, and they all end.
 	if bytes.HasPrefix(name, []byte("runtime.")) || bytes.HasPrefix(name, []byte("internal_")) {
 		overtime = nil

@@ -23,7 +23,7 @@ var allocators = bytes.Fields([]byte("runtime.newobject runtime.mallocgc runtime
 func callCosts(imports int, names [][]byte) []int32 {
 	costs := slices.Repeat([]int32{callCost}, imports+len(names))
 	for i, name := range names {
-		if slices.ContainsFunc(allocators, func(prefix []byte) bool { return bytes.HasPrefix(name, prefix) }) {
+		if hasAnyPrefix(name, allocators) {
 			costs[imports+i] = allocationCost
 		}
 	}

@@ -198,8 +198,9 @@ func (f *forest) wrap(e *expression) *expression {
 			return f.binary(opShl, f.wrap(e.a), f.wrap(e.b))
 		}
 	case opLoad, opLoadSigned:
-		if e.size <= 4 {
-			return f.sized(e.op, wasm.I32, e.size, e.value, e.a)
+		// Only the whole load traps at the end of the memory, but no stack lies across that.
+		if e.size <= 4 || e.a.is(stackPointer) {
+			return f.sized(e.op, wasm.I32, min(e.size, 4), e.value, e.a)
 		}
 	}
 	return f.node(opWrap, wasm.I32, 0, e, nil)
