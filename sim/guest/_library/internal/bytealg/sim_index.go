@@ -60,7 +60,7 @@ func Count(b []byte, c byte) int { return CountString(asString(b), c) }
 
 //graft:keep countShort
 func CountString(s string, c byte) int {
-	if len(s) < shortString/8 {
+	if len(s) < shortString/4 { // it reads bytes, not words
 		return countShort(s, c)
 	}
 	return int(hostCount(unsafe.StringData(s), int64(len(s)), uint32(c)))
