@@ -2,7 +2,11 @@
 
 package main
 
-import "github.com/spf13/cobra"
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+)
 
 // addCommands adds every command to root. Before you add one, check whether a flag of an existing command would do.
 //
@@ -41,4 +45,4 @@ func addCommands(root *cobra.Command) {
 }
 
 // handOver does nothing, because this build has every command.
-func handOver([]string) error { return nil }
+func handOver([]string, io.Writer) error { return nil }

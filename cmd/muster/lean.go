@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"io"
 	"os"
 	"syscall"
 
@@ -23,13 +24,13 @@ func withGoTestFlags(_ *cobra.Command, arguments []string) []string { return arg
 
 // handOver replaces this process with the whole muster, unless this build knows the command and all its flags. A
 // request for help counts as an unknown flag, so that the help is complete.
-func handOver(arguments []string) error {
+func handOver(arguments []string, log io.Writer) error {
 	command, flags, err := newRoot().Find(withStandardSpelling(arguments))
 	isOwn := err == nil && command.HasParent() && command.Name() != "help"
 	if isOwn && command.ParseFlags(flags) == nil {
 		return nil
 	}
-	stop := progress.IfSlow(os.Stderr, "building the other commands of muster …")
+	stop := progress.IfSlow(log, "building the other commands of muster …")
 	whole, err := programs.Tool(context.Background(), "muster")
 	stop()
 	if err != nil {

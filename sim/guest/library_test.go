@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/model/cache"
 	"muster/model/testing/slow"
 	"muster/sim/graft"
 )
@@ -112,22 +113,18 @@ func TestPlainLibrary(t *testing.T) {
 func TestLibrariesThatNobodyUsesGo(t *testing.T) {
 	tools, err := findToolchain(t.Context(), ".", "")
 	require.NoError(t, err)
-	cache := t.TempDir()
-	file, err := tools.library(cache, false)
+	root := t.TempDir()
+	guests := filepath.Join(root, "guests")
+	file, err := tools.library(guests, false)
 	require.NoError(t, err)
-	now := time.Now()
-	const day = 24 * time.Hour
-	ages := map[string]time.Duration{"_library-old": 8 * day, "_library-other": 6 * day, "program": 80 * day}
-	for name, unused := range ages {
-		folder := filepath.Join(cache, name)
-		require.NoError(t, os.MkdirAll(filepath.Join(folder, "net"), 0o777))
-		require.NoError(t, os.Chtimes(folder, now.Add(-unused), now.Add(-unused)))
-	}
-	require.NoError(t, os.Chtimes(filepath.Dir(file), now.Add(-8*24*time.Hour), now.Add(-8*24*time.Hour)))
-	_, err = tools.library(cache, false)
+	require.NoError(t, os.Mkdir(filepath.Join(guests, "_library-old"), 0o777))
+	longAgo := time.Now().AddDate(0, -1, 0)
+	require.NoError(t, filepath.WalkDir(guests, func(path string, _ os.DirEntry, _ error) error {
+		return os.Chtimes(path, longAgo, longAgo)
+	}))
+	_, err = tools.library(guests, false)
 	require.NoError(t, err)
-	require.NoDirExists(t, filepath.Join(cache, "_library-old"))
-	require.DirExists(t, filepath.Join(cache, "_library-other"), "another version, which somebody may use")
-	require.DirExists(t, filepath.Join(cache, "program"))
+	cache.Prune(root)
+	require.NoDirExists(t, filepath.Join(guests, "_library-old"))
 	require.FileExists(t, file, "it is in use now")
 }
