@@ -17,6 +17,7 @@ import (
 
 	"muster/model"
 	"muster/model/run"
+	"muster/model/testing/slow"
 )
 
 func TestTimelineInABrowser(t *testing.T) {
@@ -116,6 +117,7 @@ func busyStory(t *testing.T, operations int) *shownRun {
 }
 
 func TestALargeServedTimelineInABrowser(t *testing.T) {
+	slow.Test(t, "it draws 100,000 operations, and starts a browser")
 	s := busyStory(t, 100_000)
 	shown, err := s.page()
 	require.NoError(t, err)

@@ -1,7 +1,6 @@
 package runs
 
 import (
-	"errors"
 	"fmt"
 	"time"
 )
@@ -16,7 +15,7 @@ type Moment struct {
 func (m *Moment) Set(text string) error {
 	at, err := time.ParseDuration(text)
 	if err != nil {
-		return errors.New("must be a duration such as 34.2s, 500ms or 1m30s")
+		return err
 	}
 	*m = Moment{at, text}
 	return nil

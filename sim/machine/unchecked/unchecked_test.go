@@ -31,8 +31,8 @@ func TestPrepare(t *testing.T) {
 	require.Len(t, left, 3, "wazero, fast.mod and fast.sum")
 }
 
-// TestWazeroReleases shows that our part of wazero fits each accepted release. With -accept, it shows what has changed from
-// one release to the next, and accepts that.
+// TestWazeroReleases shows that our part of wazero fits each accepted release. With -accept, it shows what has
+// changed from one release to the next, and accepts that.
 func TestWazeroReleases(t *testing.T) {
 	known, err := graft.ParseAccepted(releasesText)
 	require.NoError(t, err)
