@@ -98,11 +98,12 @@ first := ./internal/runner/live ./sim ./cmd/muster ./scenarios ./simtest ./tools
 # These decide no verdict and read no user's file, and take long to compile.
 left_out := ./tools/... ./packaging/... ./cmd/queue
 quick_packages = $(filter-out $(filter-out %/tools/repo,$(call tested,$(left_out))),$(call tested,$(first) ./...))
+tier_flags = -p $$(($(processors) + 1)) $(one_thread)
 test: $(fast) ## run the quick tests, as go test -short does (PACKAGES=./sim/...)
 ifeq ($(PACKAGES),)
 	@$(call compile,the tests,list -export -test) $(quick_packages)
-	@$(go_test) $(short) -p $$(($(processors) + 1)) $(one_thread) $(TESTFLAGS) $(quick_packages)
-	@echo "make test-slow adds the slow tests and the tools, and make test-modules tests the other modules."
+	@$(go_test) $(short) $(tier_flags) $(TESTFLAGS) $(quick_packages)
+	@[ -z "$(short)" ] || echo "make test-slow adds the slow tests and the tools, and make test-modules tests the other modules."
 else
 	@$(go_test) $(short) $(TESTFLAGS) $(PACKAGES)
 endif

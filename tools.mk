@@ -33,11 +33,12 @@ ACTIONLINT := $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 drivers   := ./registries/...
 real_time := ./conformance ./internal/runner/live ./cmd/muster/live ./cmd/muster/registries ./cmd/queue
 longest   := ./cmd/muster ./scenarios ./packaging
-all_tests  = MUSTER_SLOW=1 $(go_test) -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h) $(TESTFLAGS)
+timeout   := -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h)
+all_tests  = MUSTER_SLOW=1 $(go_test) $(timeout) $(TESTFLAGS)
 test-slow: $(fast) ## run all tests of this module, including every scenario; takes most of an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
 	@status=0; $(all_tests) -p 5 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
-	  $(all_tests) $(filter-out $(call tested,$(real_time) $(drivers) $(except)),$(call tested,$(longest) ./...)) && \
+	  $(MAKE) -s test MUSTER_SLOW=1 first='$(longest)' left_out='$(real_time) $(drivers) $(except)' tier_flags='$(timeout)' && \
 	  exit $$status
 else
 	@$(all_tests) -p 1 $(PACKAGES)
@@ -50,11 +51,11 @@ RACE_PACKAGES += ./cmd/muster/test
 # The race detector needs cgo. The programs that the tests build do not. With several processors, the detector can crash
 # on the timers of testing/synctest (go.dev/issue/78156). It finds races with one too. It makes the tests of huge
 # messages many times slower, so only test-slow runs those.
-huge_messages := '^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)'
+huge_messages := ^Test(ClientsBeyondAMessageComeInParts|ListsBeyondAMessage)
 test-race: PACKAGES = $(RACE_PACKAGES)
 test-race: $(fast) ## run the tests of the node and the harness with the race detector; needs a C compiler
 	@CGO_ENABLED=1 $(all_tests) -race -parallel 2 -exec 'env CGO_ENABLED=0 GOMAXPROCS=1' \
-	  -skip $(huge_messages) $(PACKAGES)
+	  -skip "$(huge_messages)$(if $(SKIP),|$(SKIP))" $(PACKAGES)
 
 # muster test exits with 1 for the expected failures too, so the list decides.
 standard := .ci/standard
@@ -69,6 +70,7 @@ lint: ## check formatting, and run go vet, staticcheck and actionlint
 	  [ -z "$$unformatted" ] || { echo "gofmt would change: $$unformatted"; exit 1; }
 	@$(call compile,the tests,list -export -test) ./... # staticcheck would compile these more slowly
 	$(go_vet) ./...
+	$(go_vet) -tags=minimal,lean $$($(GO) list -tags=lean -f '{{range .GoFiles}}cmd/muster/{{.}} {{end}}' ./cmd/muster)
 	GOOS=wasip1 GOARCH=wasm $(go_vet) ./nodes/... ./cmd/registry ./cmd/workload/... ./cmd/storeclients/nats
 	$(GO) tool staticcheck ./...
 	$(ACTIONLINT) .github/workflows/*.yml examples/sweep/github.yaml
@@ -138,7 +140,7 @@ size = $(if $(filter 1,$(MUSTER_CAMPAIGNS)),$(2),$(1))
 # What test-race leaves of test-slow.
 ci-tests: except = $(RACE_PACKAGES)
 ci-tests: test-slow
-	@$(all_tests) -run $(huge_messages) ./nodes/distro
+	@$(all_tests) -run '$(huge_messages)' ./nodes/distro
 ci-families:
 	$(MAKE) simulate SCENARIO='every-place every-message every-pair' SEEDS=$(call size,1,4) OUT=build/families stamp=
 ci-regress:

@@ -15,9 +15,11 @@ import (
 	"time"
 
 	"golang.org/x/mod/sumdb/dirhash"
+
+	"muster/model/gocommand"
 )
 
-// An origin says what a muster was built from: the hash of its sources, a space, and the release of Go.
+// An origin says what a muster was built from: the hash of its sources, a comma, and the release of Go.
 
 const (
 	// OriginFlag makes the muster command print its origin.
@@ -60,25 +62,30 @@ func Origin(root string) string {
 	if err != nil || root == "" {
 		return ""
 	}
-	return sum + " " + runtime.Version()
+	return sum + "," + runtime.Version()
 }
 
-// OwnOrigin returns the origin of this program, or "" if its sources are gone or have been edited since.
+// packedOrigin is set by the linker for make install and make dist.
+var packedOrigin string
+
+// OwnOrigin returns the origin of this program, or "" if its sources may have changed since it was built.
 func OwnOrigin() string {
-	program, _ := os.Executable() // without it, there is no time to compare
-	if origin, err := os.ReadFile(filepath.Join(treeOf(program), "build", "guests", OriginFile)); err == nil {
-		return string(origin)
-	}
-	modifiedAt := func(path string) (at time.Time) {
-		if info, err := os.Stat(path); err == nil {
-			at = info.ModTime()
-		}
-		return at
+	if packedOrigin != "" {
+		return packedOrigin
 	}
 	sources := OwnSources()
-	builtAt := modifiedAt(program)
-	isNewer := func(name string) bool { return modifiedAt(filepath.Join(sources, name)).After(builtAt) }
-	if slices.ContainsFunc(SourceFiles(sources), isNewer) {
+	if gocommand.IsDownloaded(sources) {
+		return Origin(sources)
+	}
+	// A copy of the program would be newer than its build, so only the file that make has written counts.
+	program, _ := os.Executable() // without it, Stat fails
+	running, err := os.Stat(program)
+	built, _ := os.Stat(filepath.Join(sources, "build", "muster"))
+	isEdited := func(name string) bool {
+		source, err := os.Stat(filepath.Join(sources, name))
+		return err != nil || source.ModTime().After(running.ModTime())
+	}
+	if err != nil || !os.SameFile(running, built) || slices.ContainsFunc(SourceFiles(sources), isEdited) {
 		return ""
 	}
 	return Origin(sources)
@@ -97,14 +104,15 @@ var UseInstalled = sync.OnceValue(func() string {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	printed, err := exec.CommandContext(ctx, program, OriginFlag).Output()
-	theirs := strings.TrimSpace(string(printed))
 	ours := Origin(OwnSources())
-	sum, _, _ := strings.Cut(ours, " ")
-	if err != nil || !strings.HasPrefix(theirs, sum+" ") {
+	sum, _, _ := strings.Cut(ours, ",")
+	if err != nil || !strings.HasPrefix(string(printed), sum+",") {
 		return ""
 	}
-	if theirs == ours { // another Go would give a seed another run
-		installedTree.Store(treeOf(program))
+	tree := treeOf(program)
+	// With another Go, the guests would give a seed another run.
+	if ofGuests, _ := os.ReadFile(filepath.Join(tree, "build", "guests", OriginFile)); string(ofGuests) == ours {
+		installedTree.Store(tree)
 	}
 	return program
 })

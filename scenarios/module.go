@@ -124,7 +124,7 @@ func BuildFolder(root string) (string, error) {
 		return folder, nil
 	}
 	if checkout, err := os.Stat(gocommand.Checkout); err == nil && os.SameFile(tree, checkout) {
-		cache.Prune(folder)
+		cache.PruneGuests(folder)
 		return folder, nil
 	}
 	return cache.Path("build", fmt.Sprintf("%x", sha256.Sum256([]byte(root)))[:16])

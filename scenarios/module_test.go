@@ -115,13 +115,24 @@ func TestAnOriginCoversWhatProgramsAreBuiltFrom(t *testing.T) {
 	require.Empty(t, Origin(t.TempDir()))
 }
 
-func TestAProgramWithEditedSourcesHasNoOrigin(t *testing.T) {
+func TestOnlyAProgramWithUnchangedSourcesHasAnOrigin(t *testing.T) {
 	root := newTree(t)
 	withCheckout(t, root)
-	require.Empty(t, OwnOrigin())
-	for _, name := range SourceFiles(root) {
-		require.NoError(t, os.Chtimes(filepath.Join(root, name), time.Time{}, time.Unix(1, 0)))
+	edit := func(at time.Time) {
+		for _, name := range SourceFiles(root) {
+			require.NoError(t, os.Chtimes(filepath.Join(root, name), at, at))
+		}
 	}
+	edit(time.Unix(1, 0))
+	require.Empty(t, OwnOrigin(), "this is not the program that make has built there")
+
+	self, err := os.Executable()
+	require.NoError(t, err)
+	require.NoError(t, os.Mkdir(filepath.Join(root, "build"), 0o777))
+	require.NoError(t, os.Symlink(self, filepath.Join(root, "build", "muster")))
 	require.NotEmpty(t, OwnOrigin())
 	require.Equal(t, Origin(root), OwnOrigin())
+
+	edit(time.Now().Add(time.Minute))
+	require.Empty(t, OwnOrigin())
 }

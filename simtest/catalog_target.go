@@ -22,6 +22,7 @@ import (
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/source"
+	"muster/model/progress"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -180,6 +181,11 @@ func (on *target) run(t *testing.T, s scenarios.Scenario, seed uint64, out strin
 	program, err := musterCommand(t.Context())
 	if err != nil {
 		t.Fatal(err)
+	}
+	completion := exec.CommandContext(t.Context(), program, "--version") // a lean build must not use up the run's time
+	completion.Stderr = progress.Stderr()
+	if err := completion.Run(); err != nil {
+		t.Fatalf("building the muster command: %v", err)
 	}
 	ctx := t.Context()
 	if deadline, isLimited := t.Deadline(); isLimited {

@@ -4,14 +4,16 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
-	"muster/internal/runner/programs"
 	"muster/model/progress"
+	"muster/scenarios"
 )
 
 func addCommands(root *cobra.Command) {
@@ -30,8 +32,14 @@ func handOver(arguments []string, log io.Writer) error {
 	if isOwn && command.ParseFlags(flags) == nil {
 		return nil
 	}
+	sources := scenarios.OwnSources()
+	folder, err := scenarios.BuildFolder(sources)
+	if err != nil {
+		return fmt.Errorf("the other commands of muster are not built yet, and its sources are gone: %w", err)
+	}
+	whole := filepath.Join(folder, "muster")
 	stop := progress.IfSlow(log, "building the other commands of muster …")
-	whole, err := programs.Tool(context.Background(), "muster")
+	err = scenarios.BuildProgram(context.Background(), sources, "./cmd/muster", whole, "-tags=minimal")
 	stop()
 	if err != nil {
 		return err

@@ -23,16 +23,21 @@ type group struct {
 	entries []string
 }
 
-// groups keeps results apart from builds, so that a large build does not displace them.
-var groups = []group{
-	{maxBytes: 4 << 30, maxIdle: 14 * day, entries: []string{
-		"build/*", "clock/*", "compared/*", "native/*", "registries/*", "revisions/*", "wazero/*/*",
-		"guests/[^_]*", "guests/_clients/*", "guests/_library-*", "guests/_releases/*", trashPrefix + "*",
-	}},
-	{maxBytes: 1 << 30, maxIdle: 90 * day, entries: []string{
-		"corpus/*/*", "failed-checks/*", "records/*", "repeats/*", "runs/*",
-	}},
+// guests has the entries of a cache of guests. Its links to modules stay, because builds in progress use them unmarked.
+var guests = []string{
+	"guests/[^_]*", "guests/_clients/*", "guests/_library-*", "guests/_overlay-*", "guests/_releases/*",
+	trashPrefix + "*",
 }
+
+// The groups keep large builds from displacing runs, and runs from displacing what took long to find.
+var (
+	builds = group{maxBytes: 4 << 30, maxIdle: 14 * day, entries: append([]string{
+		"build/*", "clock/*", "compared/*", "native/*/*", "registries/*", "revisions/*",
+		"wazero/finished/*", "wazero/translated/*", "wazero/*/wazero-*/*",
+	}, guests...)}
+	runs     = group{maxBytes: 1 << 30, maxIdle: 90 * day, entries: []string{"failed-checks/*", "runs/*/*"}}
+	findings = group{maxBytes: 1 << 30, maxIdle: 90 * day, entries: []string{"corpus/*/*", "records/*", "repeats/*"}}
+)
 
 const (
 	// Spared is how long a file is kept after its last use, however large the cache is.
@@ -45,8 +50,8 @@ const (
 	trashPrefix = "removed-"
 )
 
-// Path returns a path below muster's folder in the user's cache, and calls [Prune] on that folder. The path need not
-// exist. If it does, it counts as used.
+// Path returns a path below muster's folder in the user's cache, and prunes that folder. The path need not exist.
+// If it does, it counts as used.
 func Path(elements ...string) (string, error) {
 	user, err := os.UserCacheDir()
 	if err != nil {
@@ -55,7 +60,7 @@ func Path(elements ...string) (string, error) {
 	root := filepath.Join(user, "muster")
 	path := filepath.Join(root, filepath.Join(elements...))
 	Use(path)
-	Prune(root)
+	pruneIfDue(root, builds, runs, findings)
 	return path, nil
 }
 
@@ -65,13 +70,17 @@ func Use(path string) {
 	_ = os.Chtimes(path, now, now)
 }
 
-// Prune removes the idle entries of a cache, and the least recently used ones beyond its size. It does nothing if the
-// cache was pruned within the last hour. It ignores errors, because a cache that is too large still works.
-func Prune(root string) {
+// PruneGuests prunes the subfolder guests of a folder outside the user's cache, and nothing else in it.
+func PruneGuests(root string) { pruneIfDue(root, group{builds.maxBytes, builds.maxIdle, guests}) }
+
+// pruneIfDue removes the idle entries of each group, and the least recently used ones beyond its size. It does nothing
+// if the cache was pruned within the last hour. It ignores errors, because a cache that is too large still works.
+func pruneIfDue(root string, groups ...group) {
 	marker := filepath.Join(root, prunedFile)
 	if info, err := os.Stat(marker); err == nil && time.Since(info.ModTime()).Abs() < pruneEvery {
 		return
 	}
+	_ = os.Remove(marker) // it may belong to root
 	if os.WriteFile(marker, nil, 0o666) != nil {
 		return
 	}

@@ -62,6 +62,7 @@ func TestPathDropsWhatIsIdle(t *testing.T) {
 	for name, idle := range map[string]time.Duration{
 		"guests/old.wasm": 15 * day, "guests/recent.wasm": 13 * day, "guests/_library-1/whole.json": 15 * day,
 		"guests/_clients/old/go.mod": 15 * day, "guests/_clients/recent/go.mod": day, "wazero/translated/old": 15 * day,
+		"wazero/checked/wazero-v1/old": 15 * day, "wazero/checked/wazero-v1/recent": day,
 		"registries/etcd-1/etcd": 15 * day, "registries/etcd-2/etcd": 15 * day, "build/1/muster": 15 * day,
 		"corpus/shop/TestOld/cases": 91 * day, "corpus/shop/TestRecent/cases": 89 * day, "leftovers/mark": 1000 * day,
 	} {
@@ -71,16 +72,26 @@ func TestPathDropsWhatIsIdle(t *testing.T) {
 	require.NoError(t, err)
 	want := []string{
 		"corpus/shop/TestRecent/cases", "guests/_clients/recent/go.mod", "guests/recent.wasm", "leftovers/mark",
-		"registries/etcd-2/etcd",
+		"registries/etcd-2/etcd", "wazero/checked/wazero-v1/recent",
 	}
 	require.Equal(t, want, filesIn(t, root))
 
-	write(t, root, "native/old", 15*day, 15*day)
-	Prune(root)
-	require.Contains(t, filesIn(t, root), "native/old", "it was pruned just now")
+	write(t, root, "clock/old", 15*day, 15*day)
+	_, _ = Path()
+	require.Contains(t, filesIn(t, root), "clock/old", "it was pruned just now")
 	write(t, root, prunedFile, 2*pruneEvery, 2*pruneEvery)
-	Prune(root)
+	_, _ = Path()
 	require.Equal(t, want, filesIn(t, root))
+}
+
+// A user may keep runs in the folder build of a checkout.
+func TestPruneGuestsKeepsAllElse(t *testing.T) {
+	root := t.TempDir()
+	for _, name := range []string{"guests/old.wasm", "registries/index.html", "runs/calm-seed1/run.json"} {
+		write(t, root, name, 100*day, 100*day)
+	}
+	PruneGuests(root)
+	require.Equal(t, []string{"registries/index.html", "runs/calm-seed1/run.json"}, filesIn(t, root))
 }
 
 func TestPruningFollowsNoLink(t *testing.T) {
@@ -89,7 +100,7 @@ func TestPruningFollowsNoLink(t *testing.T) {
 	write(t, library, "file", 0, 0)
 	require.NoError(t, os.MkdirAll(filepath.Join(root, "revisions", "copy"), 0o777))
 	require.NoError(t, os.Symlink(library, filepath.Join(root, "revisions", "copy", "library")))
-	groups[0].prune(root, time.Now().Add(15*day))
+	builds.prune(root, time.Now().Add(15*day))
 	require.Empty(t, filesIn(t, root))
 	require.Equal(t, []string{"file"}, filesIn(t, library))
 }

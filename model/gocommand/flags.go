@@ -25,7 +25,7 @@ var escapedCheckout string
 var Checkout, _ = url.PathUnescape(escapedCheckout)
 
 // OwnEnvironment returns the variables for a build of muster's sources that shares the build cache with this program.
-// The user's own settings take precedence.
+// The variables CGO_ENABLED and GOFLAGS of the user take precedence, except for the linker's flags.
 func OwnEnvironment() []string {
 	if Checkout == "" {
 		return nil

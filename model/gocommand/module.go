@@ -26,3 +26,6 @@ func IsOwnModule(folder string) (bool, error) {
 	}
 	return err == nil && modfile.ModulePath(text) == OwnModule(), err
 }
+
+// IsDownloaded reports whether a module's folder is in Go's module cache, where sources never change.
+func IsDownloaded(folder string) bool { return strings.Contains(filepath.Base(folder), "@v") }

@@ -124,7 +124,7 @@ func TestLibrariesThatNobodyUsesGo(t *testing.T) {
 	}))
 	_, err = tools.library(guests, false)
 	require.NoError(t, err)
-	cache.Prune(root)
+	cache.PruneGuests(root)
 	require.NoDirExists(t, filepath.Join(guests, "_library-old"))
 	require.FileExists(t, file, "it is in use now")
 }

@@ -59,6 +59,6 @@ func (c cache) write(key, value any) {
 	writer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
 	if path := c.path(key); path != "" && json.NewEncoder(writer).Encode(value) == nil && writer.Close() == nil {
 		_ = renameio.WriteFile(path, packed.Bytes(), 0o666)
-		usercache.Prune(filepath.Dir(c.folder)) // a comparison may last for many hours
+		_, _ = usercache.Path() // which prunes it, because a comparison may last for many hours
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"muster/model/gocommand"
 	"muster/model/progress"
@@ -57,7 +56,7 @@ func build(ctx context.Context, sources string, log io.Writer) (string, error) {
 	}
 	path := filepath.Join(folder, "fast-muster-"+runtime.Version())
 	target := path
-	if !strings.HasPrefix(folder, sources) { // in Go's module cache, where sources never change
+	if gocommand.IsDownloaded(sources) {
 		if _, err := os.Stat(path); err == nil {
 			return path, nil
 		}
