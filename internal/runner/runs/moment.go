@@ -1,6 +1,7 @@
 package runs
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
@@ -15,7 +16,7 @@ type Moment struct {
 func (m *Moment) Set(text string) error {
 	at, err := time.ParseDuration(text)
 	if err != nil {
-		return err
+		return errors.New("must be a duration such as 34.2s, 500ms or 1m30s")
 	}
 	*m = Moment{at, text}
 	return nil
