@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -56,23 +57,31 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// builtCommand caches the path of the muster command.
-var builtCommand once[string]
+// The build tags of a muster command that can draw reports, and of one that can also make live runs.
+const (
+	forReports  = "minimal,lean"
+	forLiveRuns = "minimal"
+)
 
-// musterCommand returns the muster command, which draws the reports and makes the live runs. A test cannot link that
-// code, because users' go.sum files lack its modules. Unless a matching one is installed, it builds one.
-func musterCommand(ctx context.Context) (string, error) {
-	return builtCommand.get("", func() (string, error) {
-		if program := scenarios.UseInstalled(); program != "" {
+// builtCommands caches the paths of muster commands by their build tags.
+var builtCommands once[string]
+
+// musterCommand returns a muster command. A test cannot link its code, because users' go.sum files lack its modules.
+// Unless a matching one is installed, it builds one with these tags.
+func musterCommand(ctx context.Context, tags string) (string, error) {
+	return builtCommands.get(tags, func() (string, error) {
+		defer progress.IfSlow(progress.Stderr(), "building the muster command; a matching one in PATH saves this …")()
+		switch program := scenarios.UseInstalled(); {
+		case program != "" && tags == forLiveRuns: // a lean build must complete itself before the run's time begins
+			return program, exec.CommandContext(ctx, program, "--version").Run()
+		case program != "":
 			return program, nil
 		}
 		root, built, err := programs.SourceTree()
 		if err != nil {
 			return "", err
 		}
-		defer progress.IfSlow(progress.Stderr(), "building the muster command, because none in PATH matches …")()
-		program := filepath.Join(built, "suite", "muster")
-		flags := []string{"-tags=minimal,lean", "-buildvcs=false"}
-		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, flags...)
+		program := filepath.Join(built, "suite", tags, "muster")
+		return program, scenarios.BuildProgram(ctx, root, "./cmd/muster", program, "-tags="+tags, "-buildvcs=false")
 	})
 }

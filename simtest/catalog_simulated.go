@@ -198,7 +198,7 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 // screenOf writes the report of a run, and returns what muster simulate would print. If the muster command fails, the
 // verdict stands, and the screen lacks the table.
 func screenOf(t *testing.T, result runner.Result) string {
-	program, err := musterCommand(t.Context())
+	program, err := musterCommand(t.Context(), forReports)
 	if err == nil {
 		var stdout, stderr bytes.Buffer
 		check := exec.CommandContext(t.Context(), program, "check", string(result.Job.Folder))

@@ -22,7 +22,6 @@ import (
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/source"
-	"muster/model/progress"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -178,14 +177,9 @@ const undoTime = 30 * time.Second
 // run makes one run of a fitted scenario with muster live. That process undoes its faults even if the test's own is
 // interrupted or panics.
 func (on *target) run(t *testing.T, s scenarios.Scenario, seed uint64, out string) {
-	program, err := musterCommand(t.Context())
+	program, err := musterCommand(t.Context(), forLiveRuns)
 	if err != nil {
 		t.Fatal(err)
-	}
-	completion := exec.CommandContext(t.Context(), program, "--version") // a lean build must not use up the run's time
-	completion.Stderr = progress.Stderr()
-	if err := completion.Run(); err != nil {
-		t.Fatalf("building the muster command: %v", err)
 	}
 	ctx := t.Context()
 	if deadline, isLimited := t.Deadline(); isLimited {

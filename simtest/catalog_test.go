@@ -149,7 +149,7 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 	project("find . -type f -exec touch -t 202601010000 {} +")
 	cache := "XDG_CACHE_HOME=" + t.TempDir() // for the runs
 	for range 2 {
-		output = project("go test -run TestSuite .", state, cache, "GOCACHE="+goCache(t),
+		output = project("go test -run TestSuite . 2>/dev/null", state, cache, "GOCACHE="+goCache(t),
 			"PROGRAM="+target, "SCENARIOS=suite/quiet.yaml")
 		require.Regexp(t, `^ok .*\ds\n$`, output)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"muster/internal/runner/runnertest"
+	"muster/model/gocommand"
 	"muster/model/seeded"
 	"muster/nodes/loopback"
 	"muster/sim/machine"
@@ -91,6 +92,7 @@ func setUpScript(env *testscript.Env) error {
 	temp := env.Getenv("TMPDIR")
 	env.Vars = append(env.Vars, "HOME=")
 	env.Vars = append(env.Vars, os.Environ()...)
+	env.Vars = append(env.Vars, gocommand.NoFlags) // muster test would compile guests with those of make
 	env.Setenv("TMPDIR", temp)
 	env.Defer(func() {
 		if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
+	"muster/model/gocommand"
 	"muster/model/testing/slow"
 	"muster/sim/machine"
 )
@@ -38,7 +39,7 @@ func inFolder(t *testing.T, dir, line string) (string, int) {
 func shell(t *testing.T, dir, line string) *exec.Cmd {
 	command := exec.CommandContext(t.Context(), "sh", "-c", line)
 	command.Dir = dir
-	command.Env = append(os.Environ(), "GOFLAGS=-gcflags=all=-dwarf=false", machine.EngineVariable+"=no-rebuild")
+	command.Env = append(os.Environ(), gocommand.NoFlags, machine.EngineVariable+"=no-rebuild")
 	return command
 }
 

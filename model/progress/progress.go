@@ -5,6 +5,7 @@ package progress
 import (
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,20 +20,24 @@ const (
 // reporters counts the calls of IfSlow that have not been stopped.
 var reporters atomic.Int32
 
-// IfSlow prints line unless stop is called within a second. It then prints the elapsed time periodically, followed by
-// the results of details and the progress of any [Track]ed work.
+// IfSlow prints line unless stop is called within a second, or within ten on the [Stderr] of a test. It then prints
+// the elapsed time periodically, followed by the results of details and the progress of any [Track]ed work.
 func IfSlow(to io.Writer, line string, details ...func() string) (stop func()) {
 	if to == io.Discard {
 		return func() {}
 	}
 	stopped, done := make(chan struct{}), make(chan struct{})
 	began := time.Now()
+	patience := slowAfter
+	if to != io.Writer(os.Stderr) && to == Stderr() { // a test that passes should be silent while builds are cached
+		patience = repeatEvery
+	}
 	reporters.Add(1)
 	go func() {
 		defer close(done)
 		defer reporters.Add(-1)
 		select {
-		case <-time.After(slowAfter):
+		case <-time.After(patience):
 			fmt.Fprintln(to, line)
 		case <-stopped:
 			return
