@@ -70,7 +70,8 @@ var builtCommands once[string]
 // Unless a matching one is installed, it builds one with these tags.
 func musterCommand(ctx context.Context, tags string) (string, error) {
 	return builtCommands.get(tags, func() (string, error) {
-		defer progress.IfSlow(progress.Stderr(), "building the muster command; a matching one in PATH saves this …")()
+		const line = "building the muster command, because PATH has none that is up to date with this test's muster …"
+		defer progress.IfSlow(progress.Stderr(), line)()
 		switch program := scenarios.UseInstalled(); {
 		case program != "" && tags == forLiveRuns: // a lean build must complete itself before the run's time begins
 			return program, exec.CommandContext(ctx, program, "--version").Run()

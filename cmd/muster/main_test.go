@@ -73,6 +73,7 @@ func TestScenariosAreListed(t *testing.T) {
 func TestHelpTeachesByExample(t *testing.T) {
 	for _, command := range newRoot().Commands() {
 		require.NotEmptyf(t, command.Example, "%s has no example", command.Name())
+		require.NotContains(t, command.UsageString(), "true|false")
 	}
 }
 
