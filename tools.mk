@@ -35,7 +35,7 @@ real_time := ./conformance ./internal/runner/live ./cmd/muster/live ./cmd/muster
 longest   := ./cmd/muster ./scenarios ./packaging
 timeout   := -timeout $(if $(filter 1,$(MUSTER_CAMPAIGNS)),3h,2h)
 all_tests  = MUSTER_SLOW=1 $(go_test) $(timeout) $(TESTFLAGS)
-test-slow: $(fast) ## run all tests of this module, including every scenario; takes most of an hour (PACKAGES=./checker)
+test-slow: $(fast) ## run all tests of this module, including every scenario; takes up to an hour (PACKAGES=./checker)
 ifeq ($(PACKAGES),)
 	@status=0; $(all_tests) -p 5 -parallel 4 $(real_time) || status=1; $(all_tests) -p 1 $(drivers) || status=1; \
 	  $(MAKE) -s test MUSTER_SLOW=1 first='$(longest)' left_out='$(real_time) $(drivers) $(except)' tier_flags='$(timeout)' && \
