@@ -68,7 +68,7 @@ suite_flags += $(if $(ALLOW_FAULTS),-muster.allow-faults=$(ALLOW_FAULTS))
 test-conformance: $(fast) ## run the conformance suite in go test (SCENARIO='split my.yaml' SEEDS=4 TARGET=ip:port,…)
 	@$(call compile,the suite,list -export -test) ./conformance
 	$(go_test) -timeout 0 -v ./conformance -run TestGuarantees $(suite_flags) \
-	  -scenarios '$(or $(SCENARIO),leader-isolated leader-killed clock-skew clock-storm)'
+	  -scenarios '$(or $(SCENARIO),essentials)'
 
 # The user's own server is built with the user's own settings.
 live: GOFLAGS := $(users_flags)

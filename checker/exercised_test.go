@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -184,4 +185,14 @@ func TestExercised(t *testing.T) {
 		{"views did not differ", identical, Undecided, "views-differed did not occur"},
 		{"an unknown condition", busy(50).sometimes("moon-full"), Undecided, "unknown condition; this build supports"},
 	})
+}
+
+func TestAWatchWhoseNodeNeverReturnsIsUndecided(t *testing.T) {
+	for until, want := range map[float64]Outcome{3: Holds, 0: Undecided} {
+		for _, expected := range []map[Property]Outcome{{Exercised: Holds}, {Scoped: Holds}} {
+			verdicts := Judge(t.Context(), on("live", busy(50).fault(run.KindOutage, 1, until)).input(), expected)
+			at := slices.IndexFunc(verdicts, func(v Verdict) bool { return v.Property == Exercised })
+			assert.Equal(t, want, verdicts[at].Outcome, verdicts[at].Reason)
+		}
+	}
 }

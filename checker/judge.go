@@ -41,7 +41,8 @@ func (g guarantee) Check(ctx context.Context, in Input) verdict.Verdict {
 // A run with faults always gets a verdict on Exercised, so that it cannot pass if none of them had an effect or
 // met a call. If Exercised is not among the expected properties, that is all it requires, besides the injection of
 // each step of a scenario file's plan. A fault of a user's commands that is not seen to last as planned leaves it
-// undecided too, and so are the met objectives, and the violations that those commands may have caused.
+// undecided too, and so are the met objectives, and the violations that those commands may have caused. So is a
+// watch that ends while a node does not serve, and a time limit that was missed while the host was overloaded.
 //
 // A run of a scenario also gets verdicts on Running, OneLeader, WellFormed and Scoped where they apply, unless the
 // scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
@@ -97,7 +98,7 @@ func judge(
 		if v.Property != verdict.Exercised && len(in.Run.Details) > 0 {
 			v = exercise.WithSkipped(in.Plan, v)
 		}
-		v = exercise.WithoutBlame(in, exercise.WithStoppedWriters(in, v))
+		v = exercise.WithoutBlame(in, exercise.WithStoppedWriters(in, exercise.WithOpenOutages(in, v)))
 		v.Expected = outcome
 		v.Reason += adviceOn(in, v).String()
 		if !isDefault {
@@ -122,6 +123,9 @@ func judge(
 	verdicts = slices.Concat(verdicts, unnamed, limits)
 	addPrecedents(in, verdicts)
 	incident.MarkKnown(in, verdicts)
+	for i, v := range verdicts {
+		verdicts[i] = exercise.WithoutOverload(in, v)
+	}
 	exercise.MarkInapplicable(in, verdicts)
 	return verdicts
 }

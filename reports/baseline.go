@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/checker/exit"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -38,7 +39,9 @@ type ScenarioSet struct {
 	Definition string `json:"definition,omitempty"`
 	Harsh      bool   `json:"harsh,omitempty"`
 	// Seeds are sorted.
-	Seeds    []uint64     `json:"seeds"`
+	Seeds []uint64 `json:"seeds"`
+	// Untested says why none of the runs says anything about the system, if that is so.
+	Untested string       `json:"untested,omitempty"`
 	Verdicts []VerdictSet `json:"verdicts"`
 	Figures  []FigureSet  `json:"figures,omitempty"`
 
@@ -99,6 +102,9 @@ func NewSet(results []Result) Set {
 		for _, property := range g.properties() {
 			one.Verdicts = append(one.Verdicts, VerdictSet{Property: property})
 		}
+		if !slices.ContainsFunc(g.results, func(r Result) bool { return r.whyUntested() == "" }) {
+			one.Untested = g.results[0].whyUntested()
+		}
 		for _, r := range g.results {
 			one.Seeds = append(one.Seeds, r.Run.Seed)
 			for i := range one.Verdicts {
@@ -116,6 +122,14 @@ func NewSet(results []Result) Set {
 		set.Scenarios = append(set.Scenarios, one)
 	}
 	return set
+}
+
+// whyUntested returns why the run says nothing about its system, or "".
+func (r Result) whyUntested() string {
+	if why := r.WhyNotApplicable(); why != "" {
+		return verdict.NotApplicable + ": " + why
+	}
+	return exit.WhyUntested(r.Verdicts)
 }
 
 func (v *VerdictSet) count(got verdict.Verdict, seed uint64) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker"
+	"muster/checker/exit"
 	"muster/checker/facts"
 	"muster/checker/knownfile"
 	"muster/checker/signature"
@@ -29,8 +30,10 @@ func (r Result) brief() brief.Brief {
 	case len(b.Items) > 0:
 	case !r.Judged:
 		b.Outcome = "not checked"
+	case !r.IsApplicable():
+		b.Outcome = verdict.NotApplicable
 	case r.Unchecked():
-		b.Outcome = nothingChecked
+		b.Outcome = exit.NothingChecked
 	}
 	if r.Tally != nil && !r.isPassedFamily() {
 		b.Notes = append(b.Notes, brief.Note{Label: "tried", Text: r.Run.Claim},
@@ -100,8 +103,8 @@ func (r Result) cutShort() bool {
 	return r.Run.Interrupted != "" && !verdict.EndedByKnown(r.Run, r.Verdicts)
 }
 
-// failed reports whether the run is not as expected, or was cut short.
-func (r Result) failed() bool { return !r.AsExpected() || r.cutShort() }
+// failed reports whether the run has not passed, for another reason than that it is Unchecked.
+func (r Result) failed() bool { return r.ExitCode() != exit.OK && (!r.AsExpected() || r.cutShort()) }
 
 // hasKnown reports whether a known failure has decided one of the run's verdicts.
 func (r Result) hasKnown() bool {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/exit"
 	"muster/checker/facts"
 	"muster/checker/regression"
 	"muster/checker/verdict"
@@ -71,6 +72,9 @@ func (c *setComparison) report() regression.Report {
 	}
 	r.Caveats = c.caveats()
 	c.addSidenotes(&r)
+	if !slices.ContainsFunc(c.matches[:c.size.Cases], func(m match) bool { return m.changed.Untested == "" }) {
+		r.Doubt()
+	}
 	if r.Outcome == regression.Undecided {
 		r.Decide = c.decide(r.Suspicions)
 	}
@@ -93,6 +97,11 @@ func (s ScenarioSet) folderOf(seed uint64) run.Folder {
 func (c *setComparison) addSidenotes(r *regression.Report) {
 	for _, title := range c.onlyInBase {
 		r.Omit(regression.OnlyInBase, "scenario "+title)
+	}
+	for _, m := range c.matches[:c.size.Cases] {
+		if m.changed.Untested != "" {
+			r.Omit(regression.TestedNothing(m.changed.Untested), "scenario "+m.title())
+		}
 	}
 	for _, m := range c.matches[c.size.Cases:] {
 		r.Omit(regression.OnlyInChanged, "scenario "+m.title())
@@ -128,7 +137,7 @@ func (c *setComparison) caveats() (all []string) {
 		}
 	}
 	if unchecked > 0 {
-		all = append(all, fmt.Sprintf("%s in %s", nothingChecked, words.Counted(unchecked, "scenario")))
+		all = append(all, fmt.Sprintf("%s in %s", exit.NothingChecked, words.Counted(unchecked, "scenario")))
 	}
 	return all
 }

@@ -131,9 +131,9 @@ func (c Comparison) shown() shownComparison {
 // headline returns the outcome in a line, and its CSS class.
 func (c Comparison) headline() (text, mood string) {
 	e, isDifferent := c.Exact, len(c.Exact.Differences) > 0
-	untested, saying := "no changed line ran", "say"
+	untested := "no changed line ran"
 	if e.MayHaveRun() {
-		untested, saying = "no changed line is known to have run", "may say"
+		untested = "no changed line is known to have run"
 	}
 	ways := "different in " + words.Counted(len(e.Differences), "way")
 	switch {
@@ -148,7 +148,7 @@ func (c Comparison) headline() (text, mood string) {
 	case c.Outcome == regression.Undecided:
 		return c.whyUndecided(), "unsure"
 	case e.Untested():
-		return fmt.Sprintf("%s, so these runs %s nothing about the change", untested, saying), "unsure"
+		return "no worse, but " + untested, "unsure"
 	case c.Pair != nil && c.Pair.SameTrace:
 		return "the same, bit for bit", "good"
 	case e.Same():
@@ -171,7 +171,7 @@ func (c Comparison) whyUndecided() string {
 		return "undecided, nothing was compared"
 	case len(c.Suspicions) > 0:
 		return "undecided, too few runs to confirm " + words.Counted(len(c.Suspicions), "large change")
-	case len(c.Caveats)+len(c.Omissions) == 0:
+	case len(c.Caveats)+len(c.Omissions) == 0 && !c.Exact.MissesChange():
 		return "undecided, the builds have no measure in common"
 	}
 	return "undecided"
@@ -216,7 +216,7 @@ func (c Comparison) result() string {
 	case c.Outcome == regression.Worse:
 	case len(c.Exact.Differences) > 0:
 		return "different"
-	case c.Outcome == regression.NoWorse && c.Exact.Untested():
+	case c.Exact.MissesChange():
 		return "not tested"
 	case c.Outcome == regression.NoWorse && (c.Exact.Same() || c.Cases == 0):
 		return "the same"

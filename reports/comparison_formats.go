@@ -12,6 +12,7 @@ import (
 	"muster/checker/regression"
 	"muster/model/difference"
 	"muster/model/run"
+	"muster/model/text"
 	"muster/model/words"
 )
 
@@ -143,7 +144,7 @@ func (s passage) markdown() string {
 	}
 	for _, l := range s.Links {
 		if len(s.series) == 0 { // a pull request cannot reach the runs of a finding
-			links = append(links, fmt.Sprintf("[%s](%s)", l.Name, l.Link))
+			links = append(links, text.MarkdownLink(l.Name, l.Link))
 		}
 	}
 	parts = append(parts, strings.TrimSpace(s.Table.Markdown(cell)), strings.TrimSuffix(code, "\n"),

@@ -127,7 +127,7 @@ func TestAFailureOfSeveralRunsHasOneScreen(t *testing.T) {
 	require.Equal(t, 1, strings.Count(text.String(), "n2 lacked the instance"), text.String())
 
 	var suite junitSuite
-	suite.add(r, r.Verdicts[0], r.Seed())
+	suite.add(r, r.Verdicts[0], "", r.Seed())
 	require.Equal(t, "violated, expected holds: a write was lost", suite.Cases[0].Failure.Message)
 	require.Contains(t, suite.Cases[0].Failure.Text, "n2 lacked the instance")
 }
@@ -149,7 +149,7 @@ func TestUndecidedAlwaysHasAReason(t *testing.T) {
 
 func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
 	c := Comparison{Report: regression.Report{
-		Outcome: regression.NoWorse, Size: regression.Size{Cases: 8}, Exact: regression.Exact{Identical: 8, Lines: 3},
+		Outcome: regression.Undecided, Size: regression.Size{Cases: 8}, Exact: regression.Exact{Identical: 8, Lines: 3},
 	}}
 	var text strings.Builder
 	require.NoError(t, c.WriteText(&text))
@@ -157,17 +157,18 @@ func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
 	require.NotContains(t, text.String(), "the same")
 	require.Equal(t, "not tested", c.result())
 	c.Exact.Reached = 1
+	c.Outcome = regression.NoWorse
 	require.Equal(t, "the same", c.result())
 }
 
 func TestAChangeThatCannotBeMeasuredIsNotTheSame(t *testing.T) {
-	const unknown = "no changed line is known to have run, so these runs may say nothing about the change"
+	const unknown = "no worse, but no changed line is known to have run"
 	for name, c := range map[string]struct {
 		exact            regression.Exact
 		headline, result string
 	}{
-		"a deletion":      {regression.Exact{Unmeasured: 3}, unknown, "not tested"},
-		"without sources": {regression.Exact{Unlocated: true}, unknown, "not tested"},
+		"a deletion":      {regression.Exact{Unmeasured: 3}, unknown, "no worse"},
+		"without sources": {regression.Exact{Unlocated: true}, unknown, "no worse"},
 		"with an effect":  {regression.Exact{Unmeasured: 3, Unequal: 1}, "no worse", "no worse"},
 		"only comments":   {regression.Exact{}, "the same: no client saw a difference", "the same"},
 	} {

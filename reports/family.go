@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"muster/checker/exit"
 	"muster/checker/measure"
 	"muster/model/run"
 	"muster/reports/brief"
@@ -17,7 +18,7 @@ import (
 
 // isPassedFamily reports whether the result is that of a family in which every trial has passed.
 func (r Result) isPassedFamily() bool {
-	stillPasses := !r.failed() && !r.Unchecked() // its run may have been judged again
+	stillPasses := r.ExitCode() == exit.OK // its run may have been judged again
 	return r.Tally != nil && len(r.Tally.Failures) == 0 && stillPasses
 }
 

@@ -17,14 +17,17 @@ type group struct {
 
 func (g group) title() string { return setTitle(g.scenario, g.stage, g.profile, g.protocol, g.nodes) }
 
+// The stage and the profile that names leave out.
+const defaultStage, defaultProfile = "simulated", "nacos2"
+
 // setTitle returns the scenario's name, followed by whatever differs from the defaults: simulated, nacos2, HTTP, and
 // muster's own nodes without defects.
 func setTitle(scenario, stage, profile, protocol, nodes string) string {
 	title := scenario
-	if stage != "simulated" && stage != "" {
+	if stage != defaultStage && stage != "" {
 		title += " (" + stage + ")"
 	}
-	if profile != "nacos2" && profile != "" {
+	if profile != defaultProfile && profile != "" {
 		title += " [" + profile + "]"
 	}
 	if protocol != "" {

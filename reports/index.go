@@ -94,7 +94,7 @@ type indexCell struct {
 }
 
 func indexOf(out string, results []Result) (indexPage, error) {
-	omitted, err := overviewOmissions(results)
+	count, omitted, err := overviewOf(results, out)
 	if err != nil {
 		return indexPage{}, err
 	}
@@ -127,13 +127,9 @@ func indexOf(out string, results []Result) (indexPage, error) {
 		one.Worst = g.worstHarm()
 		p.Scenarios = append(p.Scenarios, one)
 	}
-	if p.Headline, p.Mood = countRuns(results).headline(); p.Mood == "good" {
+	if p.Headline, p.Mood = count.headline(); p.Mood == "good" && count.Inapplicable == 0 {
 		p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
 			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
-	}
-	if p.Mood == "good" && omitted.has(run.Interrupted) {
-		p.Headline = "Interrupted after " + p.Headline
-		p.Mood = "unsure"
 	}
 	p.Matrix = newMatrix(rows)
 	linkOf := func(r Result) string { return links[r.Folder] }

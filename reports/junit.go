@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/words"
@@ -25,6 +27,8 @@ type (
 		Errors   int          `xml:"errors,attr"`
 		Time     string       `xml:"time,attr"`
 		Suites   []junitSuite `xml:"testsuite"`
+		// uses counts the cases of each class and name.
+		uses map[[2]string]*int
 	}
 	junitSuite struct {
 		Name       string          `xml:"name,attr"`
@@ -71,14 +75,14 @@ const anyProperty = "any property"
 // is a failure, or an error if it is Undecided. An Undecided verdict without an expectation is skipped. So is a
 // known failure, and whatever the runs left out, in a suite of its own.
 //
-// It also has what is missing from the folders of runs in outs, which may hold none yet. A scenario that was
-// interrupted there is an error.
+// It also has what is missing from the folders of runs in outs, which may hold none yet. A gap there is an
+// error. So the file has a failure or an error exactly if the runs do not earn the exit code 0.
 func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 	results, err := ReadResults(folders)
 	if err != nil {
 		return err
 	}
-	omitted, err := overviewOmissions(results, outs...)
+	count, omitted, err := overviewOf(results, outs...)
 	if err != nil {
 		return err
 	}
@@ -91,16 +95,7 @@ func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 		for i, r := range g.results {
 			seeds = append(seeds, r.Run.Seed)
 			wall += r.Run.Cost.Wall
-			if r.AsExpected() && r.Unchecked() {
-				r.Verdicts = append(slices.Clip(r.Verdicts), verdict.Verdict{
-					Property: anyProperty, Outcome: verdict.Undecided, Expected: verdict.Holds, Reason: nothingChecked,
-				})
-			}
-			for _, v := range r.Verdicts {
-				if r.IsApplicable() || v.Cause == verdict.CauseNotApplicable {
-					suite.add(r, v, g.label(i))
-				}
-			}
+			suite.addRun(r, g, g.label(i))
 		}
 		suite.Time = junitTime(wall)
 		suite.Properties = []junitProperty{
@@ -113,14 +108,30 @@ func WriteJUnit(w io.Writer, folders []run.Folder, outs ...string) error {
 		all.add(suite)
 	}
 	omitted.addTo(&all)
+	all.agreeWith(count)
 	all.Time = junitTime(total)
 	return writeJUnit(w, all)
 }
 
-// add appends a suite, and counts its cases in it and in the totals.
+// agreeWith adds an error if the runs do not pass together, although no case says so.
+func (s *junitSuites) agreeWith(count runCount) {
+	if count.Code() != exit.OK && s.Failures+s.Errors == 0 {
+		headline, _ := count.headline()
+		suite := junitSuite{Name: "all runs", Time: junitTime(0)}
+		suite.newCase("something was tested").Error = failure(headline, string(run.Undecided), "")
+		s.add(suite)
+	}
+}
+
+// add appends a suite, and counts its cases in it and in the totals. It numbers the cases whose class and name are
+// taken, because some viewers show only the first.
 func (s *junitSuites) add(suite junitSuite) {
 	suite.Tests = len(suite.Cases)
-	for _, c := range suite.Cases {
+	for i, c := range suite.Cases {
+		uses := entryOf(&s.uses, [2]string{c.Classname, c.Name})
+		if *uses++; *uses > 1 {
+			suite.Cases[i].Name += fmt.Sprintf(" #%d", *uses)
+		}
 		switch {
 		case c.Failure != nil:
 			suite.Failures++
@@ -136,19 +147,44 @@ func (s *junitSuites) add(suite junitSuite) {
 	s.Suites = append(s.Suites, suite)
 }
 
-// add appends the case of a verdict. label tells its run from the others of the suite.
-func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
+// addRun appends the cases of a run of a group. label tells it from the others of the suite.
+func (s *junitSuite) addRun(r Result, g group, label string) {
+	if why := r.WhyNotApplicable(); why != "" {
+		r.Verdicts = []verdict.Verdict{{
+			Property: verdict.Exercised, Outcome: verdict.Undecided, Expected: verdict.Holds,
+			Cause: verdict.CauseNotApplicable, Reason: why,
+		}}
+	} else if r.AsExpected() && r.ExitCode() != exit.OK {
+		r.Verdicts = append(slices.Clip(r.Verdicts), verdict.Verdict{
+			Property: anyProperty, Outcome: verdict.Undecided, Expected: verdict.Holds,
+			Reason: cmp.Or(r.EndedEarly(), exit.NothingChecked),
+		})
+	}
+	for _, v := range r.Verdicts {
+		s.add(r, v, g.className(), label)
+	}
+}
+
+// className returns the group's scenario, followed by its stage, profile and protocol unless they are the defaults.
+func (g group) className() string {
+	name := "muster." + strings.ReplaceAll(g.scenario, ".", "-")
+	for _, part := range []string{g.stage, g.profile, g.protocol} {
+		if part != "" && part != defaultStage && part != defaultProfile {
+			name += "-" + strings.ReplaceAll(part, ".", "-")
+		}
+	}
+	return name
+}
+
+// add appends the case of a verdict.
+func (s *junitSuite) add(r Result, v verdict.Verdict, className, label string) {
 	one := junitCase{
 		Name:      fmt.Sprintf("%s (seed %s)", v.Property, label),
-		Classname: "muster." + strings.ReplaceAll(r.Run.Scenario, ".", "-"),
+		Classname: className,
 		// A run's time is divided evenly, so that the cases of a suite add up to it.
 		Time: junitTime(r.Run.Cost.Wall / time.Duration(len(r.Verdicts))),
 		Output: fmt.Sprintf("seed: %d\noutcome: %s\nexpected: %s\nreplay: %s\nfolder: %s\n",
 			r.Run.Seed, v.Outcome, v.Expected, portable(r.Run.Replay), r.Folder),
-	}
-	if r.Run.Protocol != "" {
-		// Some viewers identify cases by class and name alone.
-		one.Classname += "-" + r.Run.Protocol
 	}
 	if nodes := r.Nodes(); nodes != "" {
 		one.Name += " [" + nodes + "]"
@@ -177,6 +213,8 @@ func (s *junitSuite) add(r Result, v verdict.Verdict, label string) {
 		text := r.briefOf(v).String()
 		one.Skipped = failure(text, "", text)
 	case v.AsExpected():
+	case v.Outcome == verdict.Undecided && r.ExitCode() == exit.OK: // an expected exit has ended the run
+		one.Skipped = failure(message, "", v.Reason)
 	case v.Outcome == verdict.Undecided:
 		one.Error = failure(message, "undecided", explain(r, v))
 	default:

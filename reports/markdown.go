@@ -3,13 +3,16 @@ package reports
 import (
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/markdown"
 	"muster/model/run"
+	"muster/model/text"
 	"muster/model/words"
 	"muster/reports/brief"
 )
@@ -27,11 +30,11 @@ func summary(heading, header string, rows []string, rowNoun string, notes []stri
 		return fmt.Sprintf("**Left out: %s.** %s has all.\n\n", words.Counted(n-maxSummaryItems, "more "+noun),
 			codeSpan(IndexFile))
 	}
-	text := "## " + heading + "\n\n"
+	top := "## " + heading + "\n\n"
 	if len(rows) > 0 {
-		text += header + strings.Join(rows[:min(len(rows), maxSummaryItems)], "") + "\n" + leftOut(len(rows), rowNoun)
+		top += header + strings.Join(rows[:min(len(rows), maxSummaryItems)], "") + "\n" + leftOut(len(rows), rowNoun)
 	}
-	return text + markdownList(notes[:min(len(notes), maxSummaryItems)]) + leftOut(len(notes), "note")
+	return top + markdownList(notes[:min(len(notes), maxSummaryItems)]) + leftOut(len(notes), "note")
 }
 
 // WriteMarkdown writes the summary of runs for a CI job. It has a row with the result and the replay command of each
@@ -40,7 +43,15 @@ func summary(heading, header string, rows []string, rowNoun string, notes []stri
 //
 // linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
-	var failed, doubtful, good, passed []string
+	count, omitted, err := overviewOf(results, out)
+	if err != nil {
+		return err
+	}
+	var failed, doubtful, good []string
+	passed := map[string][]string{} // by the violations that they accept
+	for _, gap := range count.Gaps {
+		doubtful = append(doubtful, markdown.Row("⚠️", cell(gap.What), cell("not tested: "+gap.Why), ""))
+	}
 	addressOf := func(page string) string {
 		return strings.TrimSuffix(linked, "/") + "/" + (&url.URL{Path: page}).EscapedPath()
 	}
@@ -61,7 +72,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 			}
 			name := fmt.Sprintf("%s, seed %s", cell(g.title()), r.Seed())
 			if linked != "" {
-				name = fmt.Sprintf("[%s](%s)", name, addressOf(page))
+				name = text.MarkdownLink(name, addressOf(page))
 			} else {
 				name += "<br>" + codeCell(page)
 			}
@@ -74,28 +85,24 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 			case len(happened) > 0:
 				doubtful = append(doubtful, row("⚠️", happened...))
 			case r.Unchecked():
-				doubtful = append(doubtful, row("⚠️", nothingChecked))
+				doubtful = append(doubtful, row("⚠️", exit.NothingChecked))
 			case !r.IsApplicable():
-				why := verdict.WhyNotApplicable(r.Verdicts)
-				doubtful = append(doubtful, row("➖", verdict.NotApplicable+": "+why))
+				doubtful = append(doubtful, row("➖", verdict.NotApplicable+": "+r.WhyNotApplicable()))
 			case len(all) <= maxDescribedRuns:
-				good = append(good, row("✅", r.holding()))
+				good = append(good, row("✅", strings.TrimSpace(r.holding()+" "+acceptedViolations(r))))
 			}
 		}
 		if len(all) <= maxDescribedRuns {
-			if text := g.table().Markdown(cell); text != "" {
-				end += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), text)
+			if table := g.table().Markdown(cell); table != "" {
+				end += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), table)
 			}
 		} else if notable == len(failed)+len(doubtful) {
-			passed = append(passed, cell(g.title()))
+			accepted := acceptedViolations(g.results...)
+			passed[accepted] = append(passed[accepted], cell(g.title()))
 		}
 	}
-	if len(passed) > 0 {
-		end = "✅ Passed: " + strings.Join(passed, ", ") + ".\n\n"
-	}
-	omitted, err := overviewOmissions(results)
-	if err != nil {
-		return err
+	for _, accepted := range slices.Sorted(maps.Keys(passed)) {
+		end += strings.TrimSpace("✅ Passed: "+strings.Join(passed[accepted], ", ")+". "+cell(accepted)) + "\n\n"
 	}
 	var notes []string
 	for _, note := range caveats(results...) {
@@ -103,13 +110,13 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	}
 	notes = slices.Concat(notes, lostOverrideLines(results), phaseNotes(results), knownOf(results...).Lines(),
 		omitted.lines())
-	headline, _ := countRuns(results).headline()
-	text := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
+	headline, _ := count.headline()
+	top := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
 		slices.Concat(failed, doubtful, good), "run", notes)
 	if reviewed != nil {
-		text = reviewed.markdown() + text + cell(strings.Join(strings.Fields(imitationLines(results)), " ")) + "\n\n"
+		top = reviewed.markdown() + top + cell(strings.Join(strings.Fields(imitationLines(results)), " ")) + "\n\n"
 	}
-	_, err = io.WriteString(w, bounded(text+end, codeSpan(IndexFile)+" lists all runs."))
+	_, err = io.WriteString(w, bounded(top+end, codeSpan(IndexFile)+" lists all runs."))
 	return err
 }
 
@@ -124,6 +131,28 @@ func takeCommonNodes(all []group) (common string) {
 		all[i].nodes = ""
 	}
 	return common
+}
+
+// acceptedViolations returns sentences that name the properties which some passing runs have violated, or "".
+func acceptedViolations(results ...Result) string {
+	var sentences []string
+	for _, kind := range []struct {
+		expected verdict.Outcome
+		text     string
+	}{{verdict.Violated, "Violated, as expected: "}, {"", "Violated, but not required: "}} {
+		var names []string
+		for _, r := range results {
+			for _, v := range r.violated() {
+				if name := v.Property.Described(); v.Expected == kind.expected && !slices.Contains(names, name) {
+					names = append(names, name)
+				}
+			}
+		}
+		if len(names) > 0 {
+			sentences = append(sentences, kind.text+strings.Join(names, ", ")+".")
+		}
+	}
+	return strings.Join(sentences, " ")
 }
 
 // unexpectedTexts returns a line for each item of the run's brief, and one for its other undecided verdicts.

@@ -90,11 +90,31 @@ func TestTheSummaryOfACatalogFitsOnTwoScreens(t *testing.T) {
 		require.Equal(t, failing > 0, strings.HasPrefix(lines[4], "| ❌ | "), "failures come first")
 		require.Contains(t, text.String(), leftOut)
 		require.Regexp(t, `\*\*Left out: \d+ more notes\.\*\*`, text.String())
-		require.Contains(t, text.String(), fmt.Sprintf(", scenario-%02d.\n", 89-failing), "the last that has passed")
+		require.Contains(t, text.String(), fmt.Sprintf(", scenario-%02d. ", 89-failing), "the last that has passed")
 	}
 }
 
 func TestBoundedClosesItsSection(t *testing.T) {
 	long := "<details>\n" + strings.Repeat("| a |\n", summaryLimit) + "</details>\n"
 	require.Contains(t, bounded(long, ""), "| a |\n\n</details>\n\n**")
+}
+
+func TestTheSummaryNamesAnExpectedViolation(t *testing.T) {
+	lossy := Result{Folder: "out/lossy", Judged: true, Run: run.Run{Scenario: "lossy"}, Verdicts: []verdict.Verdict{
+		{Property: verdict.Durable, Outcome: verdict.Violated, Expected: verdict.Violated},
+		{Property: verdict.Scoped, Outcome: verdict.Holds, Expected: verdict.Holds},
+	}}
+	results := []Result{lossy}
+	for len(results) <= maxDescribedRuns+1 {
+		var text strings.Builder
+		require.NoError(t, WriteMarkdown(&text, results, "out", "https://ci/a (b)|c"))
+		require.Regexp(t, "✅.*lossy.*Violated, as expected: durable", text.String())
+		if len(results) == 1 {
+			require.Contains(t, text.String(), "[lossy, seed 0](https://ci/a%20%28b%29%7Cc/lossy/report.html)")
+		}
+		other := lossy
+		other.Run.Scenario = fmt.Sprint("calm", len(results))
+		other.Verdicts = lossy.Verdicts[1:]
+		results = append(results, other)
+	}
 }

@@ -87,7 +87,7 @@ func severity(mood string) int { return slices.Index([]string{"good", "quiet", "
 
 // newMatrixRow returns a row without verdicts.
 func newMatrixRow(title string, count runCount) matrixRow {
-	row := matrixRow{Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.runs)}
+	row := matrixRow{Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.Runs)}
 	row.Scenario, row.Variant, _ = strings.Cut(title, " ")
 	_, row.Mood = count.headline()
 	return row

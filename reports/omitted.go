@@ -141,20 +141,20 @@ func (r Result) unpromised() (n int) {
 	return n
 }
 
-// overviewOmissions is like omissionsOf, but adds the scenarios that are missing from the folders that hold the runs,
-// and from some further folders.
-func overviewOmissions(results []Result, outs ...string) (omissions, error) {
-	o := omissionsOf(results...)
+// overviewOf counts runs, and sums up what they left out. It adds the scenarios that are missing from the folders that
+// hold the runs, and from some further folders.
+func overviewOf(results []Result, outs ...string) (_ runCount, _ omissions, failed error) {
+	count, o := countRuns(results), omissionsOf(results...)
 	for _, r := range results {
 		outs = append(outs, filepath.Dir(string(r.Folder)))
 	}
-	var failed error
 	for _, out := range slices.Compact(slices.Sorted(slices.Values(outs))) {
 		notRun, err := run.Folder(out).ReadOmissions(run.NotRunFile)
 		failed = errors.Join(failed, err)
 		o.add(notRun)
+		count.Omit(notRun)
 	}
-	return o, failed
+	return count, o, failed
 }
 
 func (o *omissions) addRun(omitted []run.Omission) {
@@ -177,19 +177,10 @@ func (o *omissions) add(omitted []run.Omission) map[*omissionGroup]bool {
 	return touched
 }
 
-func (o omissions) has(kind run.OmissionKind) bool {
-	for key := range o.groups {
-		if key.kind == kind {
-			return true
-		}
-	}
-	return false
-}
-
 // omissionOrder has the most important kind of omission first.
 var omissionOrder = []run.OmissionKind{
-	run.Interrupted, run.NotRun, run.NotChecked, run.NotInjected, run.NotRequired, run.Imitated, run.Applied,
-	run.Replaced, run.Changed, run.NotApplied,
+	run.Interrupted, run.Undecided, run.NotRun, run.NotChecked, run.NotInjected, run.NotRequired, run.Imitated,
+	run.Applied, run.Replaced, run.Changed, run.NotApplied,
 }
 
 // each calls do for each line. runs is " in 2 of 5 runs" if only some runs are affected, and otherwise "".
@@ -220,8 +211,8 @@ func (o omissions) lines() (lines []string) {
 	return lines
 }
 
-// addTo adds a suite with a case for each line, unless nothing was left out. Interrupted work is an error, and the
-// other cases are skipped.
+// addTo adds a suite with a case for each line, unless nothing was left out. A gap is an error, and the other
+// cases are skipped.
 func (o omissions) addTo(all *junitSuites) {
 	suite := junitSuite{Name: "left out", Time: junitTime(0)}
 	o.each(func(key omissionKey, names, runs string) {
@@ -230,7 +221,7 @@ func (o omissions) addTo(all *junitSuites) {
 		}
 		one := suite.newCase(fmt.Sprintf("%s: %s", key.kind, names))
 		result := &junitResult{Message: fmt.Sprintf("%s%s: %s", key.kind, runs, key.why)}
-		if key.kind == run.Interrupted {
+		if (run.Omission{Kind: key.kind}).IsGap() {
 			result.Type = string(key.kind)
 			one.Error = result
 			return

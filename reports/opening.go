@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/words"
 )
@@ -52,7 +53,7 @@ func headline(r Result) (text, mood string) {
 	case r.hasKnown() && !r.cutShort():
 		return "Passed, with known failures", "quiet"
 	case r.Unchecked():
-		return "Undecided: " + nothingChecked, "unsure"
+		return "Undecided: " + exit.NothingChecked, "unsure"
 	case len(violated) > 0 && violated[0].Expected == "":
 		return "Passed, but " + named(violated, verdict.Violated, "is violated", "are violated"), "quiet"
 	case len(violated) > 0:

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/words"
 	"muster/reports/plots"
@@ -60,12 +59,13 @@ func labelled(label string, sentences []string) labelledList {
 // unitAfterNumber matches the end of a time, at which no line should break.
 var unitAfterNumber = regexp.MustCompile(`(\d) s\b`)
 
+// page fills a template. Characters that would hide or reorder text become escapes, as on a terminal.
 func page(name string, data any) ([]byte, error) {
 	var out bytes.Buffer
 	if err := pages().ExecuteTemplate(&out, name, data); err != nil {
 		return nil, fmt.Errorf("rendering %s: %w", name, err)
 	}
-	return out.Bytes(), nil
+	return []byte(words.Visible(out.String())), nil
 }
 
 // stylesheet returns the CSS that every page embeds, including the plots' palette.
@@ -102,91 +102,4 @@ func runMood(v verdict.Verdict) string {
 		return "bad"
 	}
 	return mood(v)
-}
-
-// nothingChecked is what every report says of a run that is Unchecked.
-const nothingChecked = "no property was checked"
-
-// runCount counts runs by their results.
-type runCount struct {
-	// unchecked counts the runs that did not fail but are Unchecked.
-	runs, failed, unchecked int
-	// known counts the runs that passed only because their failures are known.
-	known int
-	// inapplicable counts the runs whose scenarios turned out not to apply. They are not among runs.
-	inapplicable int
-}
-
-// countRuns counts the results.
-func countRuns(results []Result) (c runCount) {
-	for _, r := range results {
-		c.add(r)
-	}
-	return c
-}
-
-func (c *runCount) add(r Result) {
-	if !r.IsApplicable() {
-		c.inapplicable++
-		return
-	}
-	c.runs++
-	switch {
-	case r.failed():
-		c.failed++
-	case r.hasKnown():
-		c.known++
-	case r.Unchecked():
-		c.unchecked++
-	}
-}
-
-func (c runCount) isNoneApplicable() bool { return c.runs == 0 && c.inapplicable > 0 }
-
-// exitCode returns the code that the runs earn together, besides their own. They fail if none was applicable.
-func (c runCount) exitCode() int {
-	if c.isNoneApplicable() {
-		return exit.Failed
-	}
-	return exit.OK
-}
-
-// ExitCode returns the exit code of a command with these results.
-func ExitCode(results []Result) int {
-	code := countRuns(results).exitCode()
-	for _, r := range results {
-		code = exit.Worse(code, exit.ForRun(r.Run, r.Judged, r.Verdicts))
-	}
-	return code
-}
-
-// headline summarizes the runs and returns the CSS class of the summary.
-func (c runCount) headline() (text, mood string) {
-	runs := words.Counted(c.runs, "run")
-	switch {
-	case c.isNoneApplicable():
-		return "no run was applicable", "unsure"
-	case c.runs == 0:
-		return "no runs yet", "quiet"
-	case c.failed > 0:
-		return fmt.Sprintf("%d of %s not as expected", c.failed, runs) + c.untestedNote(), "bad"
-	case c.unchecked == c.runs:
-		return runs + ", but " + nothingChecked, "unsure"
-	case c.unchecked > 0:
-		return fmt.Sprintf("%d of %s as expected", c.runs-c.unchecked, runs) + c.untestedNote(), "unsure"
-	case c.known > 0:
-		return fmt.Sprintf("%s passed, %d with known failures", runs, c.known) + c.untestedNote(), "good"
-	}
-	return runs + ", every verdict as expected" + c.untestedNote(), "good"
-}
-
-// untestedNote returns the end of a headline that counts the unchecked and the inapplicable runs, or "".
-func (c runCount) untestedNote() (note string) {
-	if c.unchecked > 0 {
-		note = fmt.Sprintf("; %s in %s", nothingChecked, words.Counted(c.unchecked, "run"))
-	}
-	if c.inapplicable > 0 {
-		note += "; " + words.Plural(c.inapplicable, "more run was", "more runs were") + " " + verdict.NotApplicable
-	}
-	return note
 }

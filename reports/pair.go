@@ -50,7 +50,8 @@ func (c *Comparison) AddRuns(ctx context.Context, baseFolder, folder run.Folder)
 	if len(c.Exact.Differences) == 0 {
 		c.Exact.Identical = 1
 	}
-	if c.Pair.SameTrace && c.Outcome == regression.Undecided && len(c.Suspicions) == 0 {
+	isProof := c.Pair.SameTrace && changed.whyUntested() == ""
+	if isProof && c.Outcome == regression.Undecided && len(c.Suspicions) == 0 {
 		c.Outcome = regression.NoWorse
 	}
 	c.Pair.addTable("What was changed:", base.inputs(), changed.inputs())

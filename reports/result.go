@@ -170,8 +170,14 @@ func (r Result) AsExpected() bool { return r.Judged && len(r.Unexpected()) == 0 
 // Unchecked reports whether the run was judged, but no property of the system was decided.
 func (r Result) Unchecked() bool { return r.Judged && exit.DecidesNothing(r.Verdicts) }
 
-// IsApplicable is false if the run has shown that its scenario does not apply to its system.
-func (r Result) IsApplicable() bool { return verdict.WhyNotApplicable(r.Verdicts) == "" }
+// ExitCode returns the exit code that the run earns.
+func (r Result) ExitCode() int { return exit.ForRun(r.Run, r.Judged, r.Verdicts) }
+
+// WhyNotApplicable returns why the run has shown that its scenario does not apply to its system, or "".
+func (r Result) WhyNotApplicable() string { return exit.WhyNotApplicable(r.Verdicts, r.Tally) }
+
+// IsApplicable reports whether the run's scenario applies to its system.
+func (r Result) IsApplicable() bool { return r.WhyNotApplicable() == "" }
 
 // Speed returns simulated seconds per CPU second, or 0 if unknown. For a fork it covers only the time after the fork,
 // since the rest may have come from a checkpoint.

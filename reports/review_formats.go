@@ -8,6 +8,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"muster/model/markdown"
+	escape "muster/model/text"
 	"muster/model/words"
 )
 
@@ -81,7 +82,7 @@ func (v *review) markdown() string {
 		}
 		for _, c := range r.Cells {
 			if c.Link != "" && c.Mood != "" {
-				row = append(row, fmt.Sprintf("[%s](%s)", cell(c.Text), c.Link))
+				row = append(row, escape.MarkdownLink(cell(c.Text), c.Link))
 			} else {
 				row = append(row, cell(c.Text))
 			}

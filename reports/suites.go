@@ -4,6 +4,8 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+
+	"muster/model/words"
 )
 
 // Suite is a JUnit test suite that does not come from run folders.
@@ -40,14 +42,10 @@ func WriteSuites(w io.Writer, suites []Suite) error {
 }
 
 func writeJUnit(w io.Writer, all junitSuites) error {
-	if _, err := io.WriteString(w, xml.Header); err != nil {
-		return err
-	}
-	encoder := xml.NewEncoder(w)
-	encoder.Indent("", "  ")
-	if err := encoder.Encode(all); err != nil {
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
 		return fmt.Errorf("JUnit: %w", err)
 	}
-	_, err := io.WriteString(w, "\n")
+	_, err = io.WriteString(w, xml.Header+words.Visible(string(text))+"\n")
 	return err
 }

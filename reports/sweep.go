@@ -88,7 +88,7 @@ func (s *Sweep) Add(d Digest) (fresh []Failure) {
 	s.known.Add(s.Known, d.Known)
 	s.omitted.addRun(d.Omitted)
 	scenario.add(r)
-	s.Runs, s.Failed = s.count.runs+s.count.inapplicable, s.count.failed
+	s.Runs, s.Failed = s.count.Runs+s.count.Inapplicable, s.count.failed
 	if !r.IsApplicable() {
 		const why = "a fault had nothing to disturb in some of its runs, which are not counted"
 		s.omitted.add([]run.Omission{{Kind: run.NotChecked, What: d.Scenario, Why: why}})
@@ -142,7 +142,10 @@ func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
 }
 
 // Skip records the scenarios that the sweep was asked for and does not run.
-func (s *Sweep) Skip(notRun []run.Omission) { s.omitted.add(notRun) }
+func (s *Sweep) Skip(notRun []run.Omission) {
+	s.omitted.add(notRun)
+	s.count.Omit(notRun)
+}
 
 // Omissions returns lines that say what the sweep has left out and why, and which known failures it has accepted.
 func (s *Sweep) Omissions() []string { return append(s.omitted.lines(), s.known.Lines()...) }
@@ -150,8 +153,8 @@ func (s *Sweep) Omissions() []string { return append(s.omitted.lines(), s.known.
 // Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }
 
-// ExitCode returns the code that the runs earn together, besides their own.
-func (s *Sweep) ExitCode() int { return s.count.exitCode() }
+// ExitCode returns the exit code of the sweep so far.
+func (s *Sweep) ExitCode() int { return s.count.Code() }
 
 // Headline returns a line on how many runs were not as expected.
 func (s *Sweep) Headline() string {

@@ -24,6 +24,8 @@ type Digest struct {
 	Judged      bool            `json:"judged"`
 	Verdicts    []DigestVerdict `json:"verdicts"`
 	Omitted     []run.Omission  `json:"omitted,omitempty"`
+	// Untried is the tally of a family that has found nothing to try.
+	Untried *run.Tally `json:"untried,omitempty"`
 	// Known counts the incidents of each known failure, by its name.
 	Known map[string]int `json:"known,omitempty"`
 	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
@@ -66,6 +68,9 @@ func (r Result) Digest() Digest {
 		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, End: r.Run.End, Judged: r.Judged,
 		Omitted: r.Omitted, Known: knownfile.Count(r.Verdicts), Times: map[string]float64{},
 	}
+	if !r.IsApplicable() {
+		d.Untried = r.Tally
+	}
 	for _, v := range r.Verdicts {
 		short := DigestVerdict{Property: v.Property, Outcome: v.Outcome, Expected: v.Expected, Known: v.Known}
 		if n := len(v.Incidents); n > 0 && v.Known {
@@ -91,7 +96,7 @@ func (r Result) Digest() Digest {
 
 // Result returns the run and its verdicts, as far as the digest records them.
 func (d Digest) Result() Result {
-	r := Result{Judged: d.Judged, Run: run.Run{
+	r := Result{Judged: d.Judged, Tally: d.Untried, Run: run.Run{
 		Scenario: d.Scenario, Seed: d.Seed, Replay: d.Replay, Lasted: d.Lasted, Interrupted: d.Interrupted, End: d.End,
 	}}
 	for _, short := range d.Verdicts {

@@ -5,13 +5,14 @@ import (
 	"slices"
 	"strconv"
 
+	"muster/checker/exit"
 	"muster/model/run"
 	"muster/model/words"
 )
 
 // junit returns a suite for each scenario, with a case for each property over all seeds and the distributions as its
 // properties. Names hold no counts, so that CI can follow a case from sweep to sweep. A case with only known failures
-// is skipped. A sweep that is not complete has one more case, which is skipped too.
+// is skipped. A sweep that is not complete has one more case, which is an error.
 func (s *Sweep) junit(unfinished string) junitSuites {
 	all := junitSuites{Name: "muster", Time: junitTime(0)}
 	for _, scenario := range s.sorted() {
@@ -20,14 +21,15 @@ func (s *Sweep) junit(unfinished string) junitSuites {
 	s.omitted.addTo(&all)
 	if unfinished != "" {
 		suite := junitSuite{Name: "sweep", Time: junitTime(0)}
-		suite.newCase("all planned runs are done").Skipped = &junitResult{Message: unfinished}
+		suite.newCase("all planned runs are done").Error = failure(unfinished, string(run.Interrupted), "")
 		all.add(suite)
 	}
+	all.agreeWith(s.count)
 	return all
 }
 
 func (s *sweptScenario) suite(known run.Known) junitSuite {
-	suite := junitSuite{Name: s.title, Time: junitTime(0), Properties: []junitProperty{{"runs", strconv.Itoa(s.runs)}}}
+	suite := junitSuite{Name: s.title, Time: junitTime(0), Properties: []junitProperty{{"runs", strconv.Itoa(s.Runs)}}}
 	for _, name := range sweptTimes {
 		if h := s.times[name]; h != nil {
 			for i, value := range h.summary() {
@@ -38,14 +40,14 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 	}
 	whole := suite.newCase("no run ends early")
 	if s.endedEarly.runs > 0 {
-		whole.Error = s.endedEarly.result(s.runs, "ended early")
+		whole.Error = s.endedEarly.result(s.Runs, "ended early")
 	} else if s.endedByKnown.runs > 0 {
-		whole.Skipped = s.endedByKnown.result(s.runs, known)
+		whole.Skipped = s.endedByKnown.result(s.Runs, known)
 	}
 	if s.unchecked > 0 {
 		suite.newCase(anyProperty).Error = &junitResult{
 			Type:    "undecided",
-			Message: fmt.Sprintf("%s in %d of %s", nothingChecked, s.unchecked, words.Counted(s.runs, "run")),
+			Message: fmt.Sprintf("%s in %d of %s", exit.NothingChecked, s.unchecked, words.Counted(s.Runs, "run")),
 		}
 	}
 	for _, property := range propertiesIn(s.verdicts) {
@@ -55,11 +57,11 @@ func (s *sweptScenario) suite(known run.Known) junitSuite {
 
 		switch {
 		case v.refuted:
-			one.Failure = v.unexpected.result(s.runs, outcomes)
+			one.Failure = v.unexpected.result(s.Runs, outcomes)
 		case v.unexpected.runs > 0:
-			one.Error = v.unexpected.result(s.runs, outcomes)
+			one.Error = v.unexpected.result(s.Runs, outcomes)
 		case v.known.runs > 0:
-			one.Skipped = v.known.result(s.runs, known)
+			one.Skipped = v.known.result(s.Runs, known)
 		}
 	}
 	return suite

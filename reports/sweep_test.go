@@ -63,7 +63,7 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		{whole["index.html"], "900\u00a0ms</td><td class=\"number\">990\u00a0ms"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},
 		{part["junit.xml"], `name="failover_ms.p50" value="2"`},
-		{part["junit.xml"], `name="sweep" tests="1" failures="0" errors="0" skipped="1"`},
+		{part["junit.xml"], `name="sweep" tests="1" failures="0" errors="1" skipped="0"`},
 	} {
 		require.Contains(t, c.text, c.want)
 	}

@@ -109,7 +109,7 @@ const verdictsWidth = 49
 
 // verdictsCell counts the properties that hold as expected, and has a line for each other verdict.
 func verdictsCell(r Result, colour bool) string {
-	if why := verdict.WhyNotApplicable(r.Verdicts); why != "" {
+	if why := r.WhyNotApplicable(); why != "" {
 		return wrapCell(verdict.NotApplicable+": "+escaped(why), verdictsWidth)
 	}
 	var lines []string

@@ -48,20 +48,21 @@ func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 			for _, r := range of {
 				sum.Add(r.Digest())
 			}
-			require.Contains(t, sum.Headline(), nothingChecked)
+			require.Contains(t, sum.Headline(), exit.NothingChecked)
 			return writeJUnit(w, sum.junit(""))
 		},
 	} {
 		for runs := 1; runs <= len(results); runs++ {
 			var text strings.Builder
 			require.NoError(t, write(&text, results[:runs]), name)
-			require.Contains(t, text.String(), nothingChecked, name)
+			require.Contains(t, text.String(), exit.NothingChecked, name)
 			require.NotContains(t, text.String(), "every verdict as expected", name)
 		}
 	}
 
 	comparison := Compare(NewSet(results[:1]), NewSet(results[:1]))
-	require.Equal(t, "no worse; no property was checked in 1 scenario", comparison.shown().Headline)
+	require.Equal(t, exit.Failed, comparison.ExitCode())
+	require.Contains(t, comparison.shown().Headline, "undecided; no property was checked in 1 scenario")
 }
 
 func TestNoReportCountsAnInapplicableRunAsAPass(t *testing.T) {
@@ -90,6 +91,10 @@ func TestNoReportCountsAnInapplicableRunAsAPass(t *testing.T) {
 	}
 	require.NoError(t, WriteJUnit(&junit, folders[:1]))
 	require.Contains(t, junit.String(), `tests="1" failures="0" errors="0" skipped="1"`)
+	require.Contains(t, junit.String(), `<error message="no run was applicable"`)
+	alone := Compare(NewSet(results[:1]), NewSet(results[:1]))
+	require.Equal(t, exit.Failed, alone.ExitCode())
+	require.Contains(t, alone.shown().markdown(), "not applicable: "+why)
 	title, _ := headline(results[0])
 	require.Contains(t, title, "Not applicable")
 

@@ -107,6 +107,9 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	if !isSystemsOwn {
 		words = append(words, cmp.Or(scenario.File, scenario.Name))
 	}
+	if scenario.SharesFile && scenario.File != "" {
+		words = append(words, "--only", scenario.Name)
+	}
 	words = append(words, "--seed", strconv.FormatUint(seed, 10))
 	for _, value := range scenario.Varied.Values {
 		words = append(words, "--vary", value.String())
@@ -114,24 +117,20 @@ func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
 	if scenario.Command == "" {
 		listed, _ := Find(scenario.Name)
 		_, isTrial := listed.Family()
-		if listed.Load.Protocol != scenario.Load.Protocol && !isTrial && !scenario.Varied.Sets(protocolField) {
+		isNamed := scenario.Varied.Sets(protocolField) || slices.Contains(scenario.Flags, "--protocol")
+		if listed.Load.Protocol != scenario.Load.Protocol && !isTrial && !isNamed {
 			words = append(words, "--protocol", string(scenario.Load.Protocol))
 		}
-		if scenario.Profiles[0] == Nacos1 {
+		if scenario.Profiles[0] == Nacos1 && !slices.Contains(scenario.Flags, "--profile") {
 			words = append(words, "--profile", string(Nacos1))
 		}
 	}
+	words = append(words, scenario.Flags...)
 	if command == "simulate" && scenario.Load.FailoverProbe != 0 { // the flag leaves a file's own probe alone
 		words = append(words, "--failover-probe")
 	}
-	if command == "simulate" && scenario.ProductionFlag {
-		words = append(words, "--production")
-	}
 	if scenario.Cluster.AsNacos {
 		words = append(words, scenario.Cluster.release().Flag())
-	}
-	if scenario.SettingsFlag != "" {
-		words = append(words, "--settings", scenario.SettingsFlag)
 	}
 	for _, defect := range scenario.Cluster.Defects() {
 		words = append(words, "--defect", defect)

@@ -92,6 +92,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 	for i := 0; i < len(found) && errs <= maxProblems; i++ {
 		s, within := &found[i], ""
 		s.File = path
+		s.SharesFile = path != "" && len(found) > 1
 		s.Plan.replaceMachineNames()
 		if d.IsList() {
 			within = fmt.Sprintf("[%d].", i)

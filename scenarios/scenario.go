@@ -90,10 +90,12 @@ type Scenario struct {
 	// IsImplied is set if the user has chosen it with its group, or with the whole catalog. A system that cannot run it
 	// then leaves it out.
 	IsImplied bool `json:"-"`
-	// SettingsFlag is the argument of --settings, if any, for the commands of its runs.
-	SettingsFlag string `json:"-"`
-	// ProductionFlag is set if those commands need --production.
-	ProductionFlag bool `json:"-"`
+	// Groups are the groups by which the user has chosen it.
+	Groups []string `json:"-"`
+	// SharesFile is set if File has other scenarios too.
+	SharesFile bool `json:"-"`
+	// Flags are those of the user's flags that have changed it, for the commands of its runs.
+	Flags []string `json:"-"`
 
 	open open
 	// writtenBounds becomes run.Run.WrittenBounds.

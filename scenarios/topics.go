@@ -7,7 +7,7 @@ import (
 	"muster/model/run"
 )
 
-// Topic is a group of built-in scenarios. Its members follow from their faults, so a scenario can be in several.
+// Topic is a group of built-in scenarios. Its members mostly follow from their faults, so a scenario can be in several.
 type Topic struct {
 	// Name selects its scenarios in commands. About says what they have in common.
 	Name, About string
@@ -44,6 +44,9 @@ func Topics() []Topic {
 		{Name: "crashes", About: "nodes lose power, or are killed, paused or starved", has: injects(ofProcesses)},
 		{Name: "defects", About: "muster's node has a deliberate bug for a while", has: injects(run.EnablesDefect)},
 		{Name: "random", About: "the seed draws the faults", has: func(s Scenario) bool { return s.Draw != nil }},
+		{Name: "essentials", About: "the default of make test-conformance", has: func(s Scenario) bool {
+			return slices.Contains([]string{"leader-isolated", "leader-killed", "clock-skew", "clock-storm"}, s.Name)
+		}},
 		{Name: "families", About: "hundreds of short runs each", entries: familyEntries},
 		{Name: "applications", About: "the catalog for your own providers and consumers", entries: ApplicationCatalog},
 	}

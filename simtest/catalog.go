@@ -3,9 +3,11 @@ package simtest
 import (
 	"flag"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
+	"muster/checker/exit"
 	"muster/internal/runner/system/source"
 	"muster/model/document"
 	"muster/registries/known"
@@ -24,13 +26,14 @@ import (
 // Each of names is a scenario or a group of muster's catalog, a scenario file, or a folder of such files. Those after
 // the word "except" are left out. Without names it runs the whole catalog, or a few scenarios with -short. Each
 // scenario is a subtest with seeds as in [Run], which logs the run's table and the path of its report. A scenario that
-// cannot run on the registry is skipped, with the reason. If no run passes or fails, the test fails.
+// cannot run on the registry, or does not apply to it, is skipped with the reason. The test then fails if names has
+// that scenario, if it names a group that has no other, or if no run is left.
 //
 // By default, runs are simulated and judged exactly as by muster simulate. A scenario keeps its own disk, unless
 // -muster.disk is given.
 //
 // With -muster.target, the same subtests run on that cluster, one at a time, as with muster live. A scenario with
-// faults is then skipped without -muster.commands and -muster.allow-faults, and if that leaves none, calm runs instead.
+// faults then needs -muster.commands and -muster.allow-faults, or it is skipped; that fails a named group too.
 // See docs/reference/conformance.md.
 //
 // The failures in testdata/simtest/known.yaml, or in the file that -muster.known names, are logged and do not fail the
@@ -53,16 +56,18 @@ func Catalog(t *testing.T, program string, names ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all skips
+	all := outcomes{request: source.NewRequest(chosen)}
 	if on == nil {
 		simulateSuite(t, program, chosen, out, &all)
 	} else {
 		on.runSuite(t, chosen, out, &all)
 	}
 	isFilteredOut := all.subtests.Load() == 0 && strings.Contains(flag.Lookup("test.run").Value.String(), "/")
-	switch {
+	switch gaps := all.request.Gaps(); {
 	case isFilteredOut: // the pattern may be meant for another test
 		t.Skip("nothing was tested: no scenario matches -run")
+	case len(gaps) > 0:
+		t.Error(exit.ForGaps(gaps))
 	case all.noneRan():
 		t.Error("nothing was tested: every scenario was skipped; go test -v says why")
 	}
@@ -81,6 +86,24 @@ func specOf(program string) source.Spec {
 		return source.Spec{}
 	}
 	return source.Spec{Node: program, Tags: buildTags}
+}
+
+// outcomes follows the subtests of the scenarios in a call of Catalog. It is safe for concurrent use.
+type outcomes struct {
+	skips
+	mutex   sync.Mutex
+	request *source.Request
+}
+
+// record notes that a subtest tests a scenario. If whyNot is not empty, it skips the subtest instead.
+func (o *outcomes) record(subtest *testing.T, scenario, whyNot string) {
+	subtest.Helper()
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	o.request.Record(scenario, whyNot)
+	if whyNot != "" {
+		subtest.Skip(whyNot)
+	}
 }
 
 // skips counts skipped subtests. go test reports a test as passed even if all its subtests were skipped.
@@ -108,10 +131,11 @@ var shortScenarios = []string{"calm", "leader-isolated", "leader-killed", "crash
 
 func chooseScenarios(names []string, short bool) ([]scenarios.Scenario, error) {
 	if len(names) == 0 && short {
-		names = shortScenarios
+		few, err := source.Spec{}.FindScenarios(shortScenarios)
+		return source.Implied(few), err
 	}
 	if len(names) == 0 {
-		return scenarios.Entries(), nil
+		return source.Implied(scenarios.Entries()), nil
 	}
 	var located []string
 	for _, name := range names {

@@ -36,10 +36,11 @@ type simulatedSuite struct {
 	out      string
 	asserted coverage
 	known    knownFailures
+	outcomes *outcomes
 }
 
 // simulateSuite runs each scenario as a subtest, which all counts.
-func simulateSuite(t *testing.T, program string, chosen []scenarios.Scenario, out string, all *skips) {
+func simulateSuite(t *testing.T, program string, chosen []scenarios.Scenario, out string, all *outcomes) {
 	t.Helper()
 	cover(t)
 	registry, err := openRegistry(t.Context(), program)
@@ -51,11 +52,11 @@ func simulateSuite(t *testing.T, program string, chosen []scenarios.Scenario, ou
 		t.Fatal(err)
 	}
 	defer release()
-	suite := &simulatedSuite{registry: registry, out: out}
+	suite := &simulatedSuite{registry: registry, out: out, outcomes: all}
 	pool.Each(parallel(), chosen, func(s scenarios.Scenario) {
 		t.Run(s.Name, func(t *testing.T) {
 			defer all.count(t)
-			s, omitted := fitTo(t, registry, s)
+			s, omitted := suite.fit(t, s)
 			var seeds skips
 			each(t, ".", newFailureKinds(), func(t *testing.T, a *attempt) {
 				defer seeds.count(t)
@@ -127,18 +128,19 @@ func openRegistry(ctx context.Context, program string) (*open.System, error) {
 	})
 }
 
-// fitTo adapts a scenario to the registry, and returns what it has left out. It skips the test if the scenario is not
+// fit adapts a scenario to the registry, and returns what it has left out. It skips the test if the scenario is not
 // applicable, or if the registry rejects a flag that the scenario needs.
-func fitTo(t *testing.T, registry *open.System, s scenarios.Scenario) (scenarios.Scenario, []run.Omission) {
+func (suite *simulatedSuite) fit(t *testing.T, s scenarios.Scenario) (scenarios.Scenario, []run.Omission) {
+	registry := suite.registry
 	if why := fit.Skips(registry.Description, s); why != "" {
-		t.Skip("not applicable: " + why)
+		suite.outcomes.record(t, s.Name, verdict.NotApplicable+": "+why)
 	}
 	s, omitted, err := fit.Adapt(registry.Description, s)
 	if err == nil {
 		_, _, err = registry.Supported(t.Context(), []scenarios.Scenario{s}, io.Discard)
 	}
 	if errors.Is(err, open.ErrUnknownFlag) {
-		t.Skip(err)
+		suite.outcomes.record(t, s.Name, err.Error())
 	} else if err != nil {
 		t.Fatal(err)
 	}
@@ -167,9 +169,10 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	}
 	suite.asserted.add(records)
 	suite.known.add(result)
-	if why := verdict.WhyNotApplicable(result.Verdicts); why != "" {
-		t.Skip(verdict.NotApplicable + ": " + why)
+	if why := result.WhyNotApplicable(); why != "" {
+		suite.outcomes.record(t, job.Scenario.Name, verdict.NotApplicable+": "+why)
 	}
+	suite.outcomes.record(t, job.Scenario.Name, "")
 	hasPassed := result.ExitCode() == exit.OK
 	failures := slices.DeleteFunc(slices.Clone(result.Verdicts), func(v verdict.Verdict) bool {
 		return v.AsExpected() || v.Outcome == verdict.Undecided

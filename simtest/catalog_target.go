@@ -75,7 +75,7 @@ func targetOf(program string) (_ *target, err error) {
 }
 
 // runSuite runs each scenario as a subtest, which all counts.
-func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string, all *skips) {
+func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string, all *outcomes) {
 	t.Helper()
 	preventCaching()
 	release, err := operated.Suites.Await(t.Context(), on.Spec.Target, t.Output())
@@ -87,34 +87,35 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 		t.Fatal(err)
 	}
 	seeds := chooseSeeds(nil, flag.Lookup("test.run").Value.String()) // a saved seed would not repeat its failure
-	selected, err := on.Select(chosen, seeds, "-muster.")
-	if err != nil {
-		t.Fatal(err)
+	selected := on.Select(chosen, seeds, "-muster.")
+	var runnable []scenarios.Scenario
+	for _, s := range selected.Scenarios {
+		if fitted, err := on.fit(s, seeds); err != nil {
+			selected.NotRun = append(selected.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: err.Error()})
+		} else {
+			runnable = append(runnable, fitted)
+		}
 	}
-	if err := on.recordSkipped(t, selected, seeds, out); err != nil {
+	skipped := source.NewRequest(chosen, selected.NotRun...).WithGaps(selected.NotRun)
+	if err := recordSkipped(t, skipped, out); err != nil {
 		t.Fatal(err)
 	}
 	defer fmt.Print(selected.Notice) // without -v, go test shows neither skips nor the log of a test that passes
 	for _, withheld := range selected.NotRun {
 		t.Run(withheld.What, func(t *testing.T) {
 			defer all.count(t)
+			all.request.Omit(withheld)
 			t.Skip(withheld.Why)
 		})
 	}
-	for _, s := range selected.Scenarios {
-		t.Run(s.Name, func(t *testing.T) {
+	for _, fitted := range runnable {
+		t.Run(fitted.Name, func(t *testing.T) {
 			defer all.count(t)
-			fitted, err := on.fit(s, seeds)
-			if err != nil {
-				t.Skip(err)
-			}
 			var made skips
 			for _, seed := range seeds {
 				t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 					defer made.count(t)
-					if on.halt != "" {
-						t.Skip(on.halt)
-					}
+					all.record(t, fitted.Name, on.halt)
 					began := time.Now()
 					on.run(t, fitted, seed, out)
 					if operated.HasFaults(fitted) && endedEarly(out, began) {
@@ -128,18 +129,12 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 }
 
 // recordSkipped lists the scenarios that cannot run in out, so that its index and its JUnit file name them.
-func (on *target) recordSkipped(t *testing.T, selected operated.Selection, seeds []uint64, out string) error {
+func recordSkipped(t *testing.T, skipped []run.Omission, out string) error {
 	release, err := runs.Claim(t.Context(), out, t.Output())
 	if err != nil {
 		return err
 	}
 	defer release()
-	skipped := slices.Clone(selected.NotRun)
-	for _, s := range selected.Scenarios {
-		if _, err := on.fit(s, seeds); err != nil {
-			skipped = append(skipped, run.Omission{Kind: run.NotRun, What: s.Name, Why: err.Error()})
-		}
-	}
 	return run.Folder(out).WriteOmissions(run.NotRunFile, skipped)
 }
 

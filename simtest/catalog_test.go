@@ -56,8 +56,9 @@ func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
 	require.Equal(t, []string{"PASS calm", "FAIL undecided"}, subtests(output), output)
 	require.Contains(t, output, "undecided  expiry “")
 
-	output = run(test, "PROGRAM=./node", "SCENARIOS=members-change")
-	require.Contains(t, output, "nothing was tested")
+	output = run(test, "PROGRAM=./node", "SCENARIOS=calm members-change")
+	require.Equal(t, []string{"PASS calm", "SKIP members-change"}, subtests(output), output)
+	require.Contains(t, output, "not everything that was asked for was tested")
 	require.Contains(t, output, "--- FAIL: TestSuite ")
 }
 
@@ -115,7 +116,7 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 	withCommands := "-muster.target " + target + " -muster.commands " + commands
 	free := freeAddresses(t, 1)
 	for _, c := range []struct{ flags, program, want string }{
-		{"-muster.target " + target + " -timeout 35s", "", "calm needs "}, // it stands in for the faults
+		{"-muster.target " + target + " -timeout 35s", "", "paused: faults need your consent"},
 		{withCommands + " -timeout 35s", "", "-muster.allow-faults (for make: ALLOW_FAULTS=1) would add"},
 		{withCommands + " -muster.allow-faults -timeout 35s", "", "give a longer -timeout"},
 		{"-muster.target " + target + " -muster.allow-faults", "", "-muster.allow-faults needs -muster.commands"},
@@ -134,7 +135,7 @@ func TestTheSuiteRunsOnACluster(t *testing.T) {
 	require.Contains(t, output, "has no commands for kill")
 	require.Contains(t, output, "Raft (CP)")
 	requireReports(t, output, 2)
-	require.Contains(t, project("cat runs/TestSuite/junit.xml"), `name="not run: leader-killed"`)
+	require.Contains(t, project("cat runs/TestSuite/junit.xml"), `name="undecided: leader-killed"`)
 
 	failing := filepath.Join(t.TempDir(), "failing.yaml")
 	text, err := os.ReadFile(commands)
@@ -173,8 +174,9 @@ func TestTheSuiteRunsOnTheClusterOfASystemFile(t *testing.T) {
 	output := run("go test -v -run TestSuite -muster.out runs -muster.target "+addresses,
 		"XDG_STATE_HOME="+t.TempDir(), "PROGRAM="+spec.System, "SCENARIOS=leader-killed suite/quiet.yaml")
 	require.Equal(t, []string{"SKIP leader-killed", "PASS quiet"}, subtests(output), output)
+	require.Contains(t, output, "--- FAIL: TestSuite ")
 	require.Contains(t, output, "NO FAULT WAS TESTED. Not run: leader-killed.")
-	require.Contains(t, run("cat runs/TestSuite/junit.xml"), `name="not run: leader-killed"`)
+	require.Contains(t, run("cat runs/TestSuite/junit.xml"), `name="undecided: leader-killed"`)
 }
 
 func goCache(t *testing.T) string {

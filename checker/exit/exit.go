@@ -1,4 +1,5 @@
-// Package exit defines muster's exit codes, and which one a run earns.
+// Package exit defines muster's exit codes, and the one rule that decides them: OK means that what the user has asked
+// for was tested, and held. [ForRun] applies it to a run, and [Tally] to a command.
 package exit
 
 import (
@@ -101,6 +102,89 @@ func ForRun(r run.Run, judged bool, verdicts []verdict.Verdict) int {
 	}
 	return code
 }
+
+// Tally decides the exit code of a command that makes or reads runs. Screens, pages and JUnit files follow it. The zero
+// value has no runs.
+type Tally struct {
+	// Runs counts the runs that apply to their system, and Inapplicable the others.
+	Runs, Inapplicable int
+	// Gaps are what the command was asked for and has not tested.
+	Gaps  []run.Omission
+	worst int
+}
+
+// Add counts a run that has earned a code.
+func (t *Tally) Add(code int, isApplicable bool) {
+	t.worst = Worse(t.worst, code)
+	if isApplicable {
+		t.Runs++
+	} else {
+		t.Inapplicable++
+	}
+}
+
+// Omit records the gaps among omissions.
+func (t *Tally) Omit(omitted []run.Omission) {
+	for _, o := range omitted {
+		if o.IsGap() && !slices.Contains(t.Gaps, o) {
+			t.Gaps = append(t.Gaps, o)
+		}
+	}
+}
+
+// Code returns the worst code of the runs. It is not OK if there is a gap, or if no run applies.
+func (t Tally) Code() int {
+	if len(t.Gaps) > 0 || t.Runs == 0 {
+		return Worse(t.worst, Failed)
+	}
+	return t.worst
+}
+
+// ForGaps returns the error of a command that has not tested what these omissions name, or nil if none is a gap.
+func ForGaps(omitted []run.Omission) error {
+	var t Tally
+	t.Omit(omitted)
+	if len(t.Gaps) == 0 {
+		return nil
+	}
+	text := "undecided, because not everything that was asked for was tested"
+	for _, gap := range t.Gaps {
+		text += fmt.Sprintf("\n  %s: %s", gap.What, gap.Why)
+	}
+	return Failedf("%s", text)
+}
+
+// WhyNotApplicable returns why a run does not apply to its system, or "". If tally is not nil, the run stands for that
+// family.
+func WhyNotApplicable(verdicts []verdict.Verdict, tally *run.Tally) string {
+	why := verdict.WhyNotApplicable(verdicts)
+	if why == "" && tally != nil {
+		return tally.WhyNotApplicable()
+	}
+	return why
+}
+
+// WhyUntested returns why a complete run with these verdicts says nothing about its system, or "".
+func WhyUntested(verdicts []verdict.Verdict) string {
+	if slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated }) {
+		return ""
+	}
+	for _, v := range verdicts {
+		switch {
+		case v.Cause == verdict.CauseNotApplicable:
+			return verdict.NotApplicable + ": " + v.Reason
+		case v.Property == verdict.Exercised && !v.AsExpected():
+			return v.Reason
+		}
+	}
+	if DecidesNothing(verdicts) {
+		return NothingChecked
+	}
+	return ""
+}
+
+// NothingChecked is what every report says of a run that DecidesNothing.
+const NothingChecked = "no property was checked"
 
 // DecidesNothing reports whether no property of the system was decided. Exercised does not count: it is about the run.
 func DecidesNothing(verdicts []verdict.Verdict) bool {

@@ -44,6 +44,9 @@ func (e Exact) Untested() bool {
 	return e.Reached == 0 && len(e.Differences) == 0 && (e.Lines > 0 || e.MayHaveRun() && unnoticed)
 }
 
+// MissesChange reports whether it is certain that no changed line has run.
+func (e Exact) MissesChange() bool { return e.Untested() && !e.MayHaveRun() }
+
 // MayHaveRun reports whether a changed line may have run although Reached does not count it.
 func (e Exact) MayHaveRun() bool { return e.Unmeasured > 0 || e.Unlocated }
 

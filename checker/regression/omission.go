@@ -52,3 +52,6 @@ func Family(figure string, compared []string) string {
 	}
 	return figure
 }
+
+// TestedNothing returns the reason for leaving out a case whose runs say nothing about the system.
+func TestedNothing(why string) string { return "its runs have tested nothing (" + why + ")" }

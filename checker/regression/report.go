@@ -89,6 +89,14 @@ func (r *Report) Doubt() {
 	}
 }
 
+// AddGaps names what the user has asked for and no run has tested, and doubts the outcome because of it.
+func (r *Report) AddGaps(gaps []run.Omission) {
+	for _, gap := range gaps {
+		r.Caveats = append(r.Caveats, gap.What+" was not tested")
+		r.Doubt()
+	}
+}
+
 // OtherFailure is a kind of failure, as Failure.String names it, with the command that repeats a run which has it.
 type OtherFailure struct{ Kind, Replay string }
 

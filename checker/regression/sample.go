@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"muster/checker/exit"
 	"muster/checker/measure"
 	"muster/checker/signature"
 	"muster/checker/verdict"
@@ -23,6 +24,8 @@ type Sample struct {
 	Failures []Failure        `json:"failures,omitempty"`
 	// Replay is the command that repeats the run.
 	Replay string `json:"replay,omitempty"`
+	// Untested says why the run says nothing about its system, if that is so.
+	Untested string `json:"untested,omitempty"`
 	// TwoPaths is set if the system has both Raft and Distro.
 	TwoPaths bool `json:"two_paths,omitempty"`
 
@@ -52,6 +55,7 @@ func NewSample(r run.Run, verdicts []verdict.Verdict, figures measure.Figures) S
 	s := Sample{Seed: r.Seed, Replay: r.Replay, TwoPaths: figures.Paths != nil && figures.Paths.TwoPaths}
 	if r.Interrupted == "" {
 		s.Figures = figures.Values()
+		s.Untested = exit.WhyUntested(verdicts)
 	}
 	for _, f := range signature.Failures(r, true, verdicts) {
 		s.Failures = append(s.Failures, Failure{f.Property, f.Outcome, f.Text})

@@ -227,20 +227,29 @@ func (c *testCase) confirmed() bool {
 	return slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed })
 }
 
-// compared is false if every run of the base has ended early, unless the changed build looks even worse.
-func (c *testCase) compared() bool {
-	return slices.ContainsFunc(c.base, func(run Sample) bool { return run.isComplete() || !broken(run) }) ||
-		slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed || s.Large() })
+// whyUncompared returns why the case does not count, or "". Any case counts if the changed build looks worse in it.
+func (c *testCase) whyUncompared() string {
+	switch {
+	case slices.ContainsFunc(c.series, func(s Series) bool { return s.Confirmed || s.Large() }):
+	case !slices.ContainsFunc(c.base, func(run Sample) bool { return run.isComplete() || !broken(run) }):
+		return "the base ends early"
+	case !slices.ContainsFunc(c.changed, func(run Sample) bool { return run.Untested == "" }):
+		return TestedNothing(c.changed[0].Untested)
+	}
+	return ""
 }
 
-// Uncompared returns the cases that do not count, because every run of the base has ended early.
-func (t *Sequential) Uncompared() (names []string) {
+func (c *testCase) compared() bool { return c.whyUncompared() == "" }
+
+// Uncompared maps the cases that do not count to the reasons.
+func (t *Sequential) Uncompared() map[string]string {
+	all := map[string]string{}
 	for _, c := range t.cases {
-		if !c.compared() {
-			names = append(names, c.name)
+		if why := c.whyUncompared(); why != "" {
+			all[c.name] = why
 		}
 	}
-	return names
+	return all
 }
 
 // Wanted returns the cases that need another pair, the most promising first.
@@ -281,8 +290,10 @@ func (t *Sequential) Report() Report {
 	if failing > 0 {
 		r.Caveats = append(r.Caveats, words.Plural(failing, "case fails", "cases fail")+" on both builds")
 	}
-	for _, name := range t.Uncompared() {
-		r.Omit("the base ends early", name)
+	for _, c := range t.cases {
+		if why := c.whyUncompared(); why != "" {
+			r.Omit(why, c.name)
+		}
 	}
 	t.omitFigures(&r)
 	return r

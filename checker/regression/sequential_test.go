@@ -332,9 +332,21 @@ func TestACaseInWhichTheBaseEndsEarlyIsNotCompared(t *testing.T) {
 	r := test.Report()
 	require.Equal(t, Undecided, r.Outcome)
 	require.Zero(t, r.Size)
-	require.Equal(t, []Omission{{"the base ends early", test.Uncompared()}}, r.Omissions)
+	require.Equal(t, []Omission{{"the base ends early", []string{"calm"}}}, r.Omissions)
 
 	test.Add("split", elected(1, 2000), elected(1, 2000))
 	require.Equal(t, NoWorse, test.Outcome())
 	require.Equal(t, Size{1, 1, 1}, test.Report().Size)
+}
+
+func TestACaseThatTestsNothingIsNotCompared(t *testing.T) {
+	idle := elected(1, 2000)
+	idle.Untested = "no fault had an effect"
+	var test Sequential
+	test.Add("torn-write", idle, idle)
+	require.Equal(t, Undecided, test.Outcome())
+	require.Equal(t, []Omission{{TestedNothing(idle.Untested), []string{"torn-write"}}}, test.Report().Omissions)
+
+	test.Add("torn-write", elected(2, 2000), elected(2, 2000))
+	require.Equal(t, NoWorse, test.Outcome())
 }

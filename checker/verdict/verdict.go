@@ -181,6 +181,8 @@ const (
 	CauseFaultUnmet Cause = "fault-unmet"
 	// CauseConditionMissed: a Condition that the scenario requires did not occur.
 	CauseConditionMissed Cause = "condition-missed"
+	// CauseOverloaded: a time limit was missed while the host of a live run was overloaded.
+	CauseOverloaded Cause = "overloaded"
 	// CauseInterrupted: the run was interrupted.
 	CauseInterrupted Cause = "interrupted"
 	// CauseCheckerFailed: the checker panicked.

@@ -35,8 +35,9 @@ first difference, so --full-trace repeats the runs up to there. --messages keeps
 --write saves one set as a baseline file instead. The file is small enough to commit.
 
 Exit codes: 0 the same, different or no worse; 1 worse, which includes a new failure with a simulated seed that BASE
-passes; 2 undecided, which includes other new failures that are not confirmed, sets with no scenario in common, and runs
-that could not be read (they are listed, and the rest are compared).`,
+passes; 2 undecided, which includes other new failures that are not confirmed, sets without a common scenario that has
+tested anything, a scenario that CHANGED was asked for and lacks, and runs that could not be read (they are listed, and
+the rest are compared).`,
 		Example: `  muster compare before after                      # two folders written by muster simulate --out
   muster compare --messages before/split-seed7 after/split-seed7
   muster compare --full-trace --fail-on-difference runs/calm-seed1 again/calm-seed1

@@ -34,7 +34,7 @@ checks the guarantees that this registry gives and whatever a scenario file expe
 --node builds your own registry for this host and runs it (see docs/reference/conformance.md).
 
 --target points the clients at a running cluster. The clients change only what the run has created, and remove it at
-the end. Without --allow-faults, scenarios with faults are named as not run; if no other is left, calm runs instead.
+the end. Without --allow-faults, no scenario with faults runs, and one that you have named gives the exit code 2.
 If the cluster lacks Nacos's API, name it with --registry, or describe it with --system. It is judged by its server's
 defaults, unless --settings or cluster.settings describe it. Linearizable reads are judged if the nodes offer them.
 If muster is killed, --undo run removes the rest. For TLS and logins, set the variables of the registry's own client,

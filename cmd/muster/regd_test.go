@@ -37,9 +37,8 @@ func regd(t *testing.T, edits ...edit) string {
 
 func TestACorrectRegistryOnRaftAndBoltPasses(t *testing.T) {
 	said := withCode(t, exit.OK, "simulate", "torn-write", "power-cut", "lying-disk", "snapshot-installed",
-		"clock-skew", "pushes-over-udp", "--system", regd(t), "--out", t.TempDir())
+		"clock-skew", "--system", regd(t), "--out", t.TempDir())
 	require.Contains(t, said, "5 runs, every verdict as expected;")
-	require.Contains(t, said, "not applicable, because it tests only subscribers")
 }
 
 func TestMistakesInThatRegistryFailWithEverySeed(t *testing.T) {

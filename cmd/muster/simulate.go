@@ -67,7 +67,8 @@ muster's own garbage collection.
 
 const againstHelp = `--against runs the same cases on another build of the system, and compares what clients saw (see docs/ci.md). The
 base is a git revision or a folder; for a released registry it is a version. Uncommitted changes and --defect count for
-the new build only. The exit code is then 0 for the same, different or no worse, 1 for worse, and 2 for undecided.`
+the new build only. The exit code is then 0 for the same, different or no worse, 1 for worse, and 2 for
+undecided, which includes that no case has tested anything, or that no changed line ran.`
 
 // simulateFlags holds the flags of muster simulate that also apply with --against.
 type simulateFlags struct {
@@ -84,7 +85,7 @@ func newSimulateCommand() *cobra.Command {
 	var f simulateFlags
 	var r runner.Runner
 	var axes variation.Axes
-	var level string
+	var level, only string
 	var alone, probe bool
 	command := &cobra.Command{
 		Use:         "simulate [SCENARIO...]",
@@ -113,6 +114,9 @@ func newSimulateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if chosen, err = source.OnlyScenarios(chosen, only); err != nil {
+				return fmt.Errorf("--only: %w", err)
+			}
 			if err := cmp.Or(checkRuns(len(chosen), f.seeds), axes.CheckRuns(len(chosen)*f.seeds)); err != nil {
 				return err
 			}
@@ -126,13 +130,14 @@ func newSimulateCommand() *cobra.Command {
 				return fmt.Errorf("--trace-last needs a positive duration and --trace full; got %v and --trace %s",
 					last, level)
 			}
-			if r.System, chosen, err = axes.Prepare(command.Context(), f.spec, chosen,
-				command.ErrOrStderr()); err != nil {
-				return simulate.MarkInterrupted(command.Context(), f.out, err)
+			var fitted []scenarios.Scenario
+			r.System, fitted, err = axes.Prepare(command.Context(), f.spec, chosen, command.ErrOrStderr())
+			if err != nil {
+				return simulate.MarkUnstarted(command.Context(), f.out, chosen, err)
 			}
 			defer endAtSecondSignal(command.ErrOrStderr())()
 			var jobs []scenarios.Job
-			for _, s := range chosen {
+			for _, s := range fitted {
 				if probe {
 					s = s.WithFailoverProbe()
 				}
@@ -153,6 +158,7 @@ func newSimulateCommand() *cobra.Command {
 	countFlag(command, &f.seeds, "seeds", "", 1, "how many consecutive seeds")
 	jobsFlag(command, &r.Jobs)
 	flags.StringVarP(&f.out, "out", "o", "runs", "folder `OUT` for the run folders")
+	flags.StringVar(&only, "only", "", "of a file with several scenarios, run only the one with this `name`")
 	systemFlags(command, &f.spec)
 	varyFlag(command, &axes)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")

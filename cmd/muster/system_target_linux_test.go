@@ -89,7 +89,7 @@ func TestASystemFileDescribesATarget(t *testing.T) {
 
 	out = t.TempDir()
 	quiet := writtenFile(t, "quiet.yaml", strings.Replace(shortLoad, "14s", "2s", 1)+"lasts: 3s")
-	said := withCode(t, exit.OK, live(ledPhonebook(t), "leader-killed", quiet)...)
+	said := withCode(t, exit.Failed, live(ledPhonebook(t), "leader-killed", quiet)...)
 	require.Regexp(t, `(?s)quiet \(live\) seed 1: passed.*NO FAULT WAS TESTED\. Not run: leader-killed\.`, said)
 	notRun, err := run.Folder(out).ReadOmissions(run.NotRunFile)
 	require.NoError(t, err)

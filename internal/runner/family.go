@@ -92,7 +92,8 @@ func (e expansion) tally(ctx context.Context, j scenarios.Job) Result {
 	slices.SortStableFunc(t.kept, func(a, b outcome) int {
 		return cmp.Compare(severityOf(b.Result), severityOf(a.Result))
 	})
-	result := e.keep(ctx, j, t.Tally, t.kept[:min(len(t.kept), maxFailures)], members[0])
+	first := members[max(0, slices.IndexFunc(members, outcome.isApplicable))]
+	result := e.keep(ctx, j, t.Tally, t.kept[:min(len(t.kept), maxFailures)], first)
 	result.Err = cmp.Or(t.err, result.Err)
 	return result
 }
@@ -158,7 +159,7 @@ func (t *tallier) atPlaces(of trial, change func(*run.Place)) {
 	}
 }
 
-// keep makes failed trials again, with folders, and stores the tally. Without any, it makes the first member again.
+// keep makes failed trials again, with folders, and stores the tally. Without any, it makes first again.
 func (e expansion) keep(
 	ctx context.Context, j scenarios.Job, tally run.Tally, failures []outcome, first outcome,
 ) Result {

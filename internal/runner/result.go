@@ -39,6 +39,9 @@ func (r Result) ExitCode() int {
 	return exit.Worse(exit.Code(r.Err), exit.ForRun(r.Run, r.Judged, r.Verdicts))
 }
 
+// WhyNotApplicable returns why the scenario or the family has turned out not to apply to the system, or "".
+func (r Result) WhyNotApplicable() string { return exit.WhyNotApplicable(r.Verdicts, r.Tally) }
+
 // Verdict returns the verdict on a property, and whether there is one.
 func (r Result) Verdict(property verdict.Property) (verdict.Verdict, bool) {
 	for _, v := range r.Verdicts {

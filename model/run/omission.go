@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"time"
 )
 
@@ -34,6 +35,9 @@ type Omission struct {
 // IsTimer reports whether the omission names a timer that a fault starts.
 func (o Omission) IsTimer() bool { return o.Kind == MayCome || o.Kind == Outlasted }
 
+// IsGap reports whether the omission keeps its command from passing.
+func (o Omission) IsGap() bool { return o.Kind == Undecided || o.Kind == Interrupted }
+
 // OmissionKind says what did not happen. Reports show it as it is.
 type OmissionKind string
 
@@ -48,8 +52,10 @@ const (
 	NotChecked OmissionKind = "not checked"
 	// NotInjected is a kind of fault.
 	NotInjected OmissionKind = "not injected"
-	// NotRun is a scenario.
+	// NotRun is a scenario. If the user has named it, it is Undecided instead.
 	NotRun OmissionKind = "not run"
+	// Undecided is a scenario or a group that the user has named, and that a command has not tested.
+	Undecided OmissionKind = "undecided"
 	// Interrupted is a scenario with a run that a command has not finished.
 	Interrupted OmissionKind = "interrupted"
 	// NotTried are the phases of a plan that keeps its written times.
@@ -91,6 +97,21 @@ func (f Folder) ReadOmissions(name string) ([]Omission, error) {
 		}
 	}
 	return file.Omissions, f.CheckFormat(name, file.Format, omissionsFormat)
+}
+
+// ReadNotRun reads each NotRunFile at or below some paths. It skips the paths that cannot be searched.
+func ReadNotRun(paths ...string) (all []Omission, failed error) {
+	for _, path := range paths {
+		_ = filepath.WalkDir(path+string(filepath.Separator), func(at string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.Name() == NotRunFile {
+				found, err := Folder(filepath.Dir(at)).ReadOmissions(NotRunFile)
+				all = append(all, found...)
+				failed = errors.Join(failed, err)
+			}
+			return nil
+		})
+	}
+	return all, failed
 }
 
 // WriteOmissions writes OmittedFile or NotRunFile. Without omissions it removes the file.

@@ -210,6 +210,28 @@ type HostLoad struct {
 	// Overloaded says why the run's times and timeouts may reflect the host rather than the registry. It is empty if
 	// the host was quiet.
 	Overloaded string `json:"overloaded,omitempty"`
+	// Overloads are the disjoint periods of an overload, in order. If it has none, it has lasted for the whole run.
+	Overloads []Overload `json:"overloads,omitempty"`
+}
+
+// Overload is a period in which other programs have kept the host busy.
+type Overload struct {
+	From time.Duration `json:"from_ns"`
+	To   time.Duration `json:"to_ns"`
+}
+
+// OverloadedFor returns for how much of a period the host was overloaded. The load may be nil.
+func (l *HostLoad) OverloadedFor(from, to time.Duration) (sum time.Duration) {
+	if l == nil || l.Overloaded == "" {
+		return 0
+	}
+	if len(l.Overloads) == 0 {
+		return to - from
+	}
+	for _, o := range l.Overloads {
+		sum += max(0, min(to, o.To)-max(from, o.From))
+	}
+	return sum
 }
 
 // Usage is a number of busy processors.

@@ -63,6 +63,15 @@ func (t Tally) Tried() int {
 	return len(slices.DeleteFunc(slices.Clone(t.Places), func(p Place) bool { return p.Made < p.Trials }))
 }
 
+// WhyNotApplicable returns why the family has found nothing to try in its system, or "".
+func (t Tally) WhyNotApplicable() string {
+	isTried := func(p Place) bool { return p.Made > 0 }
+	if len(t.Failures) > 0 || slices.ContainsFunc(t.Places, isTried) {
+		return ""
+	}
+	return fmt.Sprintf("the family has found no %s to try in this system", t.Unit)
+}
+
 // String returns a text such as "212 of 212 places tried, in 530 runs".
 func (t Tally) String() string {
 	text := fmt.Sprintf("%d of %d %s tried, in %s", t.Tried(), len(t.Places), t.Unit, words.Counted(t.Runs, "run"))

@@ -1,6 +1,7 @@
 package text
 
 import (
+	"fmt"
 	"strings"
 	"unicode"
 )
@@ -56,10 +57,24 @@ func MarkdownCode(plain string) string {
 	return fence + plain + fence
 }
 
-// oneLine replaces control characters with spaces.
+// MarkdownLink returns a link to an address, also for a table's cell. label is Markdown. Whatever could end the address
+// is percent-encoded.
+func MarkdownLink(label, address string) string {
+	var escaped strings.Builder
+	for _, b := range []byte(address) {
+		if b <= ' ' || b > '~' || strings.ContainsRune("\"'()<>[\\]`|", rune(b)) {
+			fmt.Fprintf(&escaped, "%%%02X", b)
+		} else {
+			escaped.WriteByte(b)
+		}
+	}
+	return fmt.Sprintf("[%s](%s)", label, &escaped)
+}
+
+// oneLine replaces control characters, and the characters that break or reorder a line, with spaces.
 func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
 			return ' '
 		}
 		return r

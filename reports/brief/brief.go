@@ -130,6 +130,9 @@ func describe(r run.Run, verdicts, all []verdict.Verdict) (b Brief) {
 	}
 	b.addEarlyEnd(r, verdicts)
 	b.addUndecided(r, undecided)
+	if r.Host != nil && r.Host.Overloaded != "" && slices.ContainsFunc(b.Items, Item.Fails) {
+		b.Notes = append(b.Notes, Note{Label: "host overloaded", Text: r.Host.Overloaded})
+	}
 	if holding > 0 {
 		b.Holding = words.Plural(holding, "other check holds.", "other checks hold.")
 	}

@@ -11,6 +11,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgsvg"
+
+	"muster/model/words"
 )
 
 // Picture is one drawn picture.
@@ -152,7 +154,7 @@ func renderIn(width vg.Length, name, title, caption string, header *faultLabels,
 		panic(fmt.Sprintf("plots: writing %s to a buffer: %v", name, err)) // writes to a bytes.Buffer never fail
 	}
 	// The font is not embedded, so name fallbacks with the same metrics.
-	picture.SVG = bytes.ReplaceAll(out.Bytes(),
+	picture.SVG = bytes.ReplaceAll([]byte(words.Visible(out.String())),
 		[]byte("font-family:Liberation Sans;font-variant:normal;font-weight:normal;font-style:normal"),
 		[]byte("font-family:'Liberation Sans',Arial,Helvetica,sans-serif"))
 	return picture

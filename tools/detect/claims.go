@@ -154,4 +154,4 @@ func refutes(broken reports.Result, controls []reports.Result) (outcome string, 
 	return "only asserted, exercised or undecided", false
 }
 
-func passes(r reports.Result) bool { return exit.ForRun(r.Run, r.Judged, r.Verdicts) == exit.OK }
+func passes(r reports.Result) bool { return r.ExitCode() == exit.OK }

@@ -82,6 +82,9 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 			c.arguments = appendNew(c.arguments, cmp.Or(s.File, s.Name))
 		}
 	}
+	if len(chosen) == 1 && chosen[0].SharesFile {
+		c.arguments = append(c.arguments, "--only", chosen[0].Name)
+	}
 	c.namesCases = slices.ContainsFunc(chosen, func(s scenarios.Scenario) bool { return !s.IsImplied })
 	return c.run(ctx, changed, func(limited context.Context) (_ caseSource, err error) {
 		if c.lost, err = c.lostScenarios(ctx); err != nil {

@@ -63,15 +63,16 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 		r.Caveats = append(r.Caveats, "only the new build refuses "+words.ListOf(c.lost))
 	}
 	unfinished, missing := c.describeOmissions(&r, why)
-	if ended != nil || missing || len(unanswered)+len(unexplained)+len(c.lost) > 0 {
+	c.describeReach(&r)
+	if ended != nil || missing || len(unanswered)+len(unexplained)+len(c.lost) > 0 || r.Exact.MissesChange() {
 		r.Doubt()
 	}
+	r.AddGaps(c.gaps())
 	if r.Outcome == regression.Undecided {
 		var err error
 		r.Decide, err = c.decide(r, unanswered, unfinished)
 		unsaved = cmp.Or(unsaved, err)
 	}
-	c.describeReach(&r)
 	for _, property := range c.unjudged() {
 		r.Omit("no run has checked them", "property "+property)
 	}
@@ -85,6 +86,22 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	r.Notes = append(r.Notes,
 		fmt.Sprintf("The runs took %v; %d came from the cache.", took.Round(time.Second), c.cached))
 	return c.write(r, errors.Join(ended, unsaved))
+}
+
+// gaps returns the scenarios and groups that the user has named, and of which no case has tested anything.
+func (c *comparison) gaps() []run.Omission {
+	request := source.NewRequest(c.builds.changed.Chosen, c.builds.changed.NotRun...)
+	uncompared := c.test.Uncompared()
+	for _, s := range c.started {
+		name := s.scenario.Name
+		if s.trial != nil {
+			name = s.trial.family.Name
+		}
+		if s.hasRun {
+			request.Record(name, cmp.Or(s.dropped, uncompared[s.name()]))
+		}
+	}
+	return request.Gaps()
 }
 
 // unjudged returns the promises of a registry that none of the drawn cases has decided.
@@ -252,7 +269,7 @@ func (c *comparison) describeOmissions(r *regression.Report, ended string) (unfi
 		switch {
 		case s.dropped != "":
 			r.Omit(s.dropped, name)
-		case regressed, slices.Contains(uncompared, name): // the report names it already
+		case regressed, uncompared[name] != "": // the report names it already
 		case s.finished < s.minimum:
 			unfinished = append(unfinished, s)
 			named = named || s.named

@@ -19,6 +19,7 @@ import (
 	"muster/cmd/muster/against"
 	"muster/internal/runner/runs"
 	"muster/model/run"
+	"muster/model/text"
 	"muster/model/words"
 	"muster/reports"
 )
@@ -52,6 +53,9 @@ func (c Comparison) Run(ctx context.Context) error {
 	if err := c.addPair(ctx, &result); err != nil {
 		return errors.Join(err, unread)
 	}
+	notRun, err := run.ReadNotRun(c.Changed)
+	unread = errors.Join(unread, err)
+	result.AddGaps(slices.DeleteFunc(notRun, func(o run.Omission) bool { return !o.IsGap() }))
 	if unread != nil {
 		result.Caveats = append(result.Caveats, "some runs cannot be read")
 		result.Doubt()
@@ -133,7 +137,8 @@ func linkFailures(w io.Writer, results []reports.Result) {
 		if r.Judged && !r.AsExpected() && !linked[r.Run.Scenario] {
 			linked[r.Run.Scenario] = true
 			page := url.URL{Path: filepath.ToSlash(r.Folder.Path(run.ReportFile))}
-			links = append(links, fmt.Sprintf("[%s, seed %s](%s)", r.Run.Scenario, r.Seed(), &page))
+			label := text.Markdown(r.Run.Scenario) + ", seed " + r.Seed()
+			links = append(links, text.MarkdownLink(label, page.String()))
 		}
 	}
 	if len(links) > 0 {

@@ -64,7 +64,8 @@ func elections(t *testing.T, runs uint64, ms float64, flags string) string {
 			Format: run.Format, Scenario: "split", Seed: seed,
 			Replay: fmt.Sprintf("muster simulate split --seed %d%s", seed, flags),
 		}))
-		require.NoError(t, checker.WriteVerdicts(folder, nil))
+		require.NoError(t, checker.WriteVerdicts(folder,
+			[]verdict.Verdict{{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds}}))
 		require.NoError(t, checker.WriteFigures(folder, measure.Figures{
 			Format: measure.FiguresFormat, Failovers: []measure.Failover{{Elected: ms + float64(seed)}},
 		}))

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/exit"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/stage"
+	"muster/internal/runner/system/source"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -22,9 +24,10 @@ import (
 // DryRun prints the commands that Run would run. It runs none, and contacts nothing.
 func (s Session) DryRun(ctx context.Context) error {
 	s.AllowsFaults = true
-	selected, err := s.cluster().Select(s.Scenarios, s.seeds(), "--")
-	if err != nil {
-		return err
+	selected := s.cluster().Select(s.Scenarios, s.seeds(), "--")
+	selected.NotRun = source.NewRequest(s.Scenarios, selected.NotRun...).WithGaps(selected.NotRun)
+	if len(selected.Scenarios) == 0 {
+		return nothingToRun(selected.NotRun)
 	}
 	s.Scenarios = selected.Scenarios
 	for _, line := range reports.OmissionLines(selected.NotRun) {
@@ -47,7 +50,7 @@ func (s Session) DryRun(ctx context.Context) error {
 			separator = "\n"
 		}
 	}
-	return nil
+	return exit.ForGaps(selected.NotRun)
 }
 
 // printCommands prints the commands of one run of a fitted scenario.

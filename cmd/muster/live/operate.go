@@ -26,9 +26,8 @@ import (
 	"muster/scenarios"
 )
 
-// operate makes the runs of a watch, or those with commands. journal is nil for a watch. notRun names the
-// scenarios that have been left out.
-func (s Session) operate(ctx context.Context, journal *runbook.Journal, notRun []run.Omission) error {
+// operate makes the runs of a watch, or those with commands. journal is nil for a watch.
+func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	s.Stderr = &sharedWriter{to: s.Stderr}
 	spec, err := s.Spec.Resolve()
 	if err != nil {
@@ -47,9 +46,8 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal, notRun [
 	// Prepare fits the scenarios again, since only then is it known what the cluster permits.
 	on, fitted, err := open.Prepare(ctx, spec.Spec, expecting, s.Stderr)
 	if err != nil {
-		return simulate.MarkInterrupted(ctx, s.Out, err)
+		return simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
 	}
-	on.NotRun = append(on.NotRun, notRun...)
 	probes, err := newProbes(ctx, on, s.Commands)
 	defer closeProbes(probes)
 	if err != nil {

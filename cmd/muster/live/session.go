@@ -8,6 +8,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/exit"
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner"
 	"muster/internal/runner/operated"
@@ -22,6 +24,7 @@ import (
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/variation"
+	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
 )
@@ -58,6 +61,16 @@ type Session struct {
 	Stdout, Stderr io.Writer
 	// Verbose is as in simulate.Batch.
 	Verbose bool
+
+	// Run sets chosen to all Scenarios, and notRun to those that it then leaves out.
+	chosen []scenarios.Scenario
+	notRun []run.Omission
+}
+
+// nothingToRun returns the error of a session that has left out all its scenarios.
+func nothingToRun(notRun []run.Omission) error {
+	return cmp.Or(exit.ForGaps(notRun),
+		fmt.Errorf("none of these scenarios can run on that cluster; for example, %s", notRun[0].Why))
 }
 
 // isOperated reports whether the session tests the failover of a running cluster.
@@ -94,14 +107,17 @@ func (s Session) check() error {
 // When ctx ends, a watch stops its load, waits for the cluster to settle, and is judged. Any other run is abandoned.
 // Whichever way it ends, its faults are undone.
 func (s Session) Run(ctx context.Context) (err error) {
-	var selected operated.Selection
+	s.chosen = s.Scenarios
 	needsConsent := s.Addresses != "" || s.Commands != nil
 	if needsConsent && !s.Watches {
-		if selected, err = s.cluster().Select(s.Scenarios, s.seeds(), "--"); err != nil {
-			return err
-		}
+		selected := s.cluster().Select(s.Scenarios, s.seeds(), "--")
 		s.Scenarios = selected.Scenarios
-		for _, line := range reports.OmissionLines(selected.NotRun) {
+		s.notRun = source.NewRequest(s.chosen, selected.NotRun...).WithGaps(selected.NotRun)
+		defer fmt.Fprint(s.Stdout, selected.Notice) // last, so that nobody takes the verdicts for those of the faults
+		if len(s.Scenarios) == 0 {
+			return errors.Join(nothingToRun(s.notRun), simulate.RecordWithoutRuns(ctx, s.Out, s.notRun))
+		}
+		for _, line := range reports.OmissionLines(s.notRun) {
 			fmt.Fprintln(s.Stderr, line)
 		}
 	}
@@ -133,17 +149,15 @@ func (s Session) Run(ctx context.Context) (err error) {
 		defer release()
 	}
 	if s.Spec, err = s.contact(ctx); err != nil {
-		return simulate.MarkInterrupted(ctx, s.Out, err)
+		return simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
 	}
 	if s.isOperated() {
-		return s.operate(ctx, journal, selected.NotRun)
+		return s.operate(ctx, journal)
 	}
 	on, chosen, err := s.Axes.Prepare(ctx, s.Spec, s.Scenarios, s.Stderr)
 	if err != nil {
-		return simulate.MarkInterrupted(ctx, s.Out, err)
+		return simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
 	}
-	on.NotRun = append(on.NotRun, selected.NotRun...)
-	defer fmt.Fprint(s.Stdout, selected.Notice) // last, so that nobody takes the verdicts for those of the faults
 	b := s.batch(on)
 	b.Resume = s.Axes.Combinations() > 1 && !s.Again // any other live run is always made again
 	return b.Report(ctx, s.Out, s.jobs(on, chosen))
@@ -171,6 +185,8 @@ func (s Session) jobs(on *open.System, fitted []scenarios.Scenario) (jobs []scen
 }
 
 func (s Session) batch(on *open.System) simulate.Batch {
+	on.Chosen = s.chosen
+	on.NotRun = append(on.NotRun, s.notRun...)
 	b := simulate.Batch{
 		Runner: runner.Runner{System: on, Jobs: s.Jobs}, Verbose: s.Verbose, Stdout: s.Stdout, Stderr: s.Stderr,
 		InGroups: on.Timers.Restart > 0, // a slow start would disturb another cluster's run

@@ -264,7 +264,7 @@ func (s *targetStage) Finish(ctx context.Context) (scenarios.Ending, error) {
 	}
 	if !s.watches() {
 		if operated.HasFaults(s.scenario) {
-			ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path())
+			ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path(), "--allow-faults")
 		}
 		ending.Options[run.OptionCommands] = s.session.Commands.Path()
 		return ending, errors.Join(undone, err)

@@ -159,7 +159,7 @@ func notPassed(results []reports.Result) error {
 	var names []string
 	var reasons strings.Builder
 	for _, r := range results {
-		earned := exit.ForRun(r.Run, r.Judged, r.Verdicts)
+		earned := r.ExitCode()
 		code = exit.Worse(code, earned)
 		if earned != exit.OK && !slices.Contains(names, r.Run.Scenario) {
 			names = append(names, r.Run.Scenario)

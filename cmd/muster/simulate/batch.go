@@ -11,11 +11,14 @@ import (
 	"iter"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"muster/checker/exit"
+	"muster/checker/verdict"
 	"muster/internal/runner"
 	"muster/internal/runner/assertions"
 	"muster/internal/runner/runs"
+	"muster/internal/runner/system/source"
 	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/words"
@@ -139,6 +142,7 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 
 	code := exit.OK
 	var failed []error
+	var troubles []run.Omission // the verdicts in a folder do not show them
 	for _, result := range results {
 		code = exit.Worse(code, result.ExitCode())
 		if result.Judged {
@@ -146,6 +150,10 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 		}
 		if result.Err != nil && !(result.Judged && result.Err.Error() == result.Run.Interrupted) { // the table has it
 			failed = append(failed, fmt.Errorf("%s: %w", result.Job, result.Err))
+			if result.Judged && ctx.Err() == nil {
+				why, _, _ := strings.Cut(result.Err.Error(), "\n")
+				troubles = append(troubles, run.Omission{Kind: run.Undecided, What: result.Job.Scenario.Name, Why: why})
+			}
 		}
 	}
 	var folders []run.Folder
@@ -154,8 +162,10 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 			folders = append(folders, folder)
 		}
 	}
-	unrecorded := b.recordNotRun(out, jobs, finished, untested...)
-	shown, err := b.show(context.WithoutCancel(ctx), out, folders)
+	judged, unread := reports.ReadResults(folders)
+	notRun := b.notRun(judged)
+	unrecorded := b.recordNotRun(out, jobs, finished, slices.Concat(notRun, untested, troubles)...)
+	shown, err := b.show(context.WithoutCancel(ctx), out, judged, unread, notRun)
 	for _, o := range untested {
 		fmt.Fprint(b.Stdout, words.Paragraph(o.What+": "+o.Why))
 	}
@@ -173,7 +183,21 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 		code = exit.Worse(code, exit.Failed)
 		failed = append(failed, fmt.Errorf("stopped after %d of %d runs, because %w", len(results), len(jobs), stopped))
 	}
+	failed = append(failed, exit.ForGaps(notRun))
 	return exit.With(exit.Worse(code, shown), errors.Join(failed...))
+}
+
+// notRun returns the scenarios that were skipped, and the gaps that remain after some runs.
+func (b Batch) notRun(results []reports.Result) []run.Omission {
+	on := b.Runner.System
+	if on == nil {
+		return nil
+	}
+	request := source.NewRequest(on.Chosen, on.NotRun...)
+	for _, r := range results {
+		request.Record(r.Run.Scenario, r.WhyNotApplicable())
+	}
+	return request.WithGaps(on.NotRun)
 }
 
 // resume gives each job its folder. It returns the folders of the runs that need not be made again, by the names of
@@ -215,11 +239,17 @@ func RefreshNext(ctx context.Context, folder run.Folder) error {
 	return reports.WriteRun(ctx, folder)
 }
 
-// show prints the table of judged runs and writes the overview. It returns their exit code.
-func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int, error) {
-	results, unread := reports.ReadResults(folders)
+// show prints the table of judged runs and writes the overview. It returns the exit code. unread is the error of the
+// runs that results lacks.
+func (b Batch) show(
+	ctx context.Context, out string, results []reports.Result, unread error, notRun []run.Omission,
+) (int, error) {
 	if len(results) == 0 || unread != nil {
-		return exit.OK, cmp.Or(unread, writeJUnit(out, withEarlier(out, nil)))
+		return exit.Failed, cmp.Or(unread, writeJUnit(out, withEarlier(out, nil)))
+	}
+	var folders []run.Folder
+	for _, r := range results {
+		folders = append(folders, r.Folder)
 	}
 	var unprinted error
 	if b.Verbose {
@@ -229,7 +259,7 @@ func (b Batch) show(ctx context.Context, out string, folders []run.Folder) (int,
 		// first, so that the output ends with the verdicts
 		unprinted = cmp.Or(unprinted, b.printUnreached(ctx, folders))
 	}
-	code, answers, err := printResults(b.Stdout, results, reports.Varies(results))
+	code, answers, err := printResults(b.Stdout, results, reports.Varies(results), notRun)
 	if err = cmp.Or(err, WriteOverview(ctx, out, folders), unprinted); err == nil {
 		page := filepath.Join(out, reports.IndexFile)
 		if len(folders) == 1 {
@@ -259,15 +289,17 @@ func (b Batch) printUnreached(ctx context.Context, folders []run.Folder) error {
 	return err
 }
 
-// Table prints the table of verdicts, and returns the exit code for them.
-func Table(w io.Writer, results []reports.Result) (code int, err error) {
-	code, _, err = printResults(w, results, false)
+// Table prints the table of verdicts, and returns the exit code for them and for what was not run.
+func Table(w io.Writer, results []reports.Result, notRun ...run.Omission) (code int, err error) {
+	code, _, err = printResults(w, results, false, notRun)
 	return code, err
 }
 
 // printResults is like Table. With whatIf, it prints the table of reports.WhatIf instead, and returns its answers.
-func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int, answers string, err error) {
-	code = reports.ExitCode(results)
+func printResults(
+	w io.Writer, results []reports.Result, whatIf bool, notRun []run.Omission,
+) (code int, answers string, err error) {
+	code = reports.ExitCode(results, notRun...)
 	table, screen := w, terminal.Screen(w)
 	if screen != nil {
 		table = screen
@@ -275,7 +307,7 @@ func printResults(w io.Writer, results []reports.Result, whatIf bool) (code int,
 	if whatIf {
 		answers, err = reports.WhatIf(table, results, screen != nil)
 	} else {
-		err = reports.Table(table, results, screen != nil)
+		err = reports.Table(table, results, screen != nil, notRun...)
 	}
 	if !reports.OneScreen(results) {
 		err = cmp.Or(err, printMissedRates(w, results))
@@ -317,6 +349,7 @@ func unfinishedNote(results []runner.Result) string {
 func describe(result runner.Result) string {
 	summary := reports.Result{
 		Folder: result.Job.Folder, Run: result.Run, Judged: result.Judged, Verdicts: result.Verdicts,
+		Tally: result.Tally,
 	}
 	switch {
 	case result.Err != nil:
@@ -324,15 +357,18 @@ func describe(result runner.Result) string {
 	case !result.Judged:
 		return summary.EndedEarly()
 	}
-	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 || !summary.IsApplicable() {
+	if b := brief.Of(result.Run, result.Verdicts); len(b.Items) > 0 {
 		return b.Result()
+	}
+	if !summary.IsApplicable() {
+		return verdict.NotApplicable
 	}
 	if result.Tally != nil {
 		return "passed; " + result.Tally.String()
 	}
 	passed := "passed"
 	if summary.Unchecked() {
-		passed = "no property was checked"
+		passed = exit.NothingChecked
 	}
 	text := fmt.Sprintf("%s, %.0f s", passed, result.Run.Lasted.Seconds())
 	if speed := summary.Speed(); speed > 0 {

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +19,9 @@ import (
 	"muster/internal/runner"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
+	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
+	"muster/internal/runner/system/source"
 	"muster/model/explanation"
 	"muster/model/run"
 	"muster/reports"
@@ -75,6 +78,7 @@ func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Re
 	hasFile := !InCatalog(j.Scenario)
 	if hasFile {
 		j.Scenario.File = string(j.Folder) + runs.ScenarioExtension
+		j.Scenario.SharesFile = false
 		j.Scenario.Command = "simulate"
 	}
 	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
@@ -147,51 +151,71 @@ func writeJUnit(out string, folders []run.Folder) error {
 // preparation stands for the scenarios of a command that has not got as far as choosing its runs.
 const preparation = "the build"
 
-// MarkInterrupted makes the JUnit file in out say that a command was interrupted before its first run, if ctx has
-// ended. It leaves a folder that another command is writing to. It returns err.
-func MarkInterrupted(ctx context.Context, out string, err error) error {
-	if ctx.Err() == nil {
+// MarkUnstarted makes the JUnit file in out say that a command has ended with err before its first run. For an ordinary
+// error, it only corrects a file that is there. It returns err.
+func MarkUnstarted(ctx context.Context, out string, chosen []scenarios.Scenario, err error) error {
+	_, absent := os.Stat(filepath.Join(out, JUnitFile))
+	var notRun []run.Omission
+	switch {
+	case errors.As(err, new(*fit.NotApplicableError)) && len(chosen) > 0:
+		request := source.NewRequest(chosen)
+		for _, s := range chosen {
+			request.Record(s.Name, strings.ReplaceAll(err.Error(), "\n", "; "))
+		}
+		notRun = request.Gaps()
+	case ctx.Err() == nil && absent != nil:
 		return err
+	default:
+		notRun = []run.Omission{{Kind: run.Interrupted, What: preparation, Why: unfinished}}
 	}
-	release, unclaimed := runs.Claim(ctx, out, io.Discard) // it does not wait, since ctx has ended
-	if unclaimed != nil {
+	_ = RecordWithoutRuns(ctx, out, notRun) // err says more
+	return err
+}
+
+// RecordWithoutRuns adds to the JUnit file in out what a command without any run has left out. If ctx has ended, it
+// does not wait for another command that writes there.
+func RecordWithoutRuns(ctx context.Context, out string, notRun []run.Omission) error {
+	release, err := runs.Claim(ctx, out, io.Discard)
+	if err != nil {
 		return err
 	}
 	defer release()
-	unstarted := []scenarios.Job{{Scenario: scenarios.Scenario{Name: preparation}}}
-	_ = Batch{}.markUnfinished(out, unstarted, nil) // err says more
-	return err
+	return cmp.Or(Batch{}.recordNotRun(out, nil, nil, notRun...), writeJUnit(out, withEarlier(out, nil)))
 }
+
+// unfinished is the reason of an omission of the kind run.Interrupted.
+const unfinished = "muster did not finish all runs"
 
 // markUnfinished makes the JUnit file say that the jobs without a finished run were interrupted. If it cannot, it
 // removes that file, which would stand for a pass, and uses its space for one without the earlier runs.
 func (b Batch) markUnfinished(out string, jobs []scenarios.Job, finished map[string]run.Folder) error {
-	err := b.recordNotRun(out, jobs, finished)
+	record := func() error { return b.recordNotRun(out, jobs, finished, b.notRun(nil)...) }
+	err := record()
 	if err == nil {
 		err = writeJUnit(out, withEarlier(out, nil))
 	}
-	if err != nil && os.Remove(filepath.Join(out, JUnitFile)) == nil && b.recordNotRun(out, jobs, finished) == nil {
+	if err != nil && os.Remove(filepath.Join(out, JUnitFile)) == nil && record() == nil {
 		_ = writeJUnit(out, nil) // the first error says more
 	}
 	return err
 }
 
-// recordNotRun lists in out the scenarios that were skipped or lack a finished run, and further omissions, for the
-// overview. Like the overview, it keeps what earlier commands left about other scenarios.
+// recordNotRun lists in out some omissions and the scenarios that lack a finished run, for the overview. Like the
+// overview, it keeps what earlier commands left about other scenarios.
 func (b Batch) recordNotRun(
 	out string, jobs []scenarios.Job, finished map[string]run.Folder, notRun ...run.Omission,
 ) error {
-	if b.Runner.System != nil {
-		notRun = slices.Concat(b.Runner.System.NotRun, notRun)
-	}
 	hasNewRuns := len(finished) < len(jobs) // they may be of other code, or reach more of it
 	asked := map[string]bool{preparation: true, unrunCode: hasNewRuns}
 	for _, o := range notRun {
 		asked[o.What] = true
 	}
 	for _, j := range jobs {
-		missing := run.Omission{Kind: run.Interrupted, What: j.Scenario.Name, Why: "muster did not finish all runs"}
+		missing := run.Omission{Kind: run.Interrupted, What: j.Scenario.Name, Why: unfinished}
 		asked[missing.What] = true
+		for _, group := range j.Scenario.Groups {
+			asked[group] = true
+		}
 		if _, isFinished := finished[j.String()]; !isFinished && !slices.Contains(notRun, missing) {
 			notRun = append(notRun, missing)
 		}

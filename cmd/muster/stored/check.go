@@ -50,8 +50,9 @@ func Check(ctx context.Context, paths []string, knownFile string, verbose bool, 
 	if verbose {
 		failed = errors.Join(failed, reports.Details(out, results))
 	}
-	code, err := simulate.Table(out, results)
-	failed = errors.Join(failed, err)
+	notRun, unread := run.ReadNotRun(paths...)
+	code, err := simulate.Table(out, results, notRun...)
+	failed = errors.Join(failed, unread, err, exit.ForGaps(notRun))
 	return exit.With(exit.Worse(code, exit.Code(failed)), failed)
 }
 

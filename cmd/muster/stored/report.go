@@ -41,6 +41,9 @@ func RewriteReports(ctx context.Context, paths []string, messagesAround *runs.Mo
 func WriteMarkdown(w io.Writer, paths []string, base string) error {
 	folders, missing := runs.Find(paths)
 	results, unread := reports.ReadIntactResults(folders)
+	if notRun, _ := run.Folder(paths[0]).ReadOmissions(run.NotRunFile); len(folders) == 0 && len(notRun) > 0 {
+		return reports.WriteMarkdown(w, nil, paths[0], base)
+	}
 	if len(results) == 0 {
 		return errors.Join(missing, unread)
 	}

@@ -125,7 +125,8 @@ func (s Sweep) Run(interrupt context.Context) error {
 	})
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
-	t.sum.Skip(on.NotRun)
+	t.request = source.NewRequest(on.Chosen, on.NotRun...)
+	t.sum.Skip(t.request.WithGaps(on.NotRun))
 	named := map[string]scenarios.Scenario{}
 	for _, scenario := range chosen {
 		named[scenario.Name] = scenario

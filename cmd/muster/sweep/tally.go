@@ -13,6 +13,7 @@ import (
 	"muster/checker/exit"
 	"muster/internal/runner"
 	"muster/internal/runner/assertions"
+	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
 	"muster/model/run"
 	"muster/model/words"
@@ -31,8 +32,8 @@ type tally struct {
 	sum   reports.Sweep
 	// reached holds the assertions that the runs reached.
 	reached assertions.Coverage
-	// status is the exit code so far.
-	status int
+	// request learns which scenarios the runs have tested.
+	request *source.Request
 	// made counts the results that are new in this command. failed counts the unexpected ones among them.
 	made, failed int
 	// marks hold the progress at recent reports, oldest first.
@@ -59,7 +60,7 @@ const rateOver = 5 * time.Minute
 func newTally(to io.Writer, out string, planned, stopAfter int) *tally {
 	return &tally{
 		to: to, out: out, stopAfter: stopAfter, sum: reports.Sweep{Planned: planned},
-		marks: []tallyMark{{at: time.Now()}}, folders: map[runKey]run.Folder{},
+		marks: []tallyMark{{at: time.Now()}}, folders: map[runKey]run.Folder{}, request: source.NewRequest(nil),
 	}
 }
 
@@ -73,11 +74,10 @@ func (t *tally) take(r sweep.Result) bool {
 		fmt.Fprintf(t.to, "%s seed %d: a new kind of failure (%s)\n", digest.Scenario, digest.Seed, nameOf(fresh[0]))
 	}
 	result := digest.Result()
-	status := exit.ForRun(result.Run, result.Judged, result.Verdicts)
-	t.status = exit.Worse(t.status, status)
+	t.request.Record(digest.Scenario, result.WhyNotApplicable())
 	if !r.Earlier {
 		t.made++
-		if status != exit.OK {
+		if result.ExitCode() != exit.OK {
 			t.failed++
 		}
 	}
@@ -168,6 +168,7 @@ func (t *tally) write(ctx context.Context, progress string) error {
 // end prints the summary, writes the final reports and returns the command's error.
 func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error {
 	fmt.Fprintln(t.to, t.progress(false))
+	t.sum.Skip(t.request.Gaps())
 	if t.sum.Runs > 0 {
 		unwritten := t.write(context.WithoutCancel(interrupt), "")
 		t.printFailures(context.WithoutCancel(interrupt), to)
@@ -188,7 +189,8 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 	case swept != nil:
 		return fmt.Errorf("%w; %s", swept, resume)
 	case t.sum.Runs < t.sum.Planned:
-		return &exit.Error{Code: t.status, Err: fmt.Errorf("stopped by --stop-after %d: %s", t.stopAfter, resume)}
+		return exit.With(exit.Worse(t.sum.ExitCode(), exit.Failed),
+			fmt.Errorf("stopped by --stop-after %d: %s", t.stopAfter, resume))
 	}
-	return exit.With(exit.Worse(t.status, t.sum.ExitCode()), nil)
+	return exit.With(t.sum.ExitCode(), nil)
 }

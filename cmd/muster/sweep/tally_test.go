@@ -117,7 +117,7 @@ func FuzzSweepMessages(f *testing.F) {
 		}
 		counted := newTally(io.Discard, "", 1, 0)
 		counted.take(sweep.Result{Job: sweep.Job{Task: tasks["brief"]}, Content: text})
-		require.Equal(t, counted.status != exit.OK, counted.sum.Failed == 1)
+		require.Equal(t, counted.sum.ExitCode() != exit.OK, counted.sum.Failed == 1)
 	})
 }
 

@@ -18,8 +18,11 @@ type task struct {
 	System   open.Bundle        `json:"nodes,omitzero"`
 	Omitted  []run.Omission     `json:"omitted,omitempty"`
 	Known    run.Known          `json:"known,omitzero"`
-	// SettingsFlag is only for the commands that repeat a run.
-	SettingsFlag string `json:"settings_flag,omitempty"`
+	// Flags and SharesFile are only for the commands that repeat a run.
+	Flags      []string `json:"flags,omitempty"`
+	SharesFile bool     `json:"shares_file,omitempty"`
+	// Definition is that of the scenario, which its JSON lacks. Only a built-in scenario may be not applicable.
+	Definition string `json:"definition,omitempty"`
 	// ApplicationFiles is a hash, so that a sweep starts over if these files change.
 	ApplicationFiles string `json:"application_files,omitempty"`
 	// Variant is set for a family, whose members the worker must fit. Any other scenario has it applied.
@@ -30,7 +33,9 @@ type task struct {
 func (t task) job(seed uint64) scenarios.Job {
 	j := t.System.Spec().Job("", t.Scenario, seed)
 	j.Folder, j.Omitted, j.Scenario.Known = "", t.Omitted, t.Known
-	j.Scenario.SettingsFlag = t.SettingsFlag
+	j.Scenario.Definition = t.Definition
+	j.Scenario.Flags = t.Flags
+	j.Scenario.SharesFile = t.SharesFile
 	return j
 }
 
@@ -53,7 +58,8 @@ func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (
 	for _, s := range chosen {
 		t := task{
 			Scenario: s, System: bundle, Omitted: on.Omitted(s), Known: on.Spec.KnownFor(s),
-			SettingsFlag: s.SettingsFlag, ApplicationFiles: applications.HashOfFiles(s.Applications),
+			Flags: s.Flags, SharesFile: s.SharesFile, Definition: s.Definition,
+			ApplicationFiles: applications.HashOfFiles(s.Applications),
 		}
 		if _, isFamily := s.Family(); isFamily {
 			t.Variant = &on.Spec.Variant

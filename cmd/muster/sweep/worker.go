@@ -191,6 +191,7 @@ func (w *worker) digest(ctx context.Context, queued sweep.Job, summary reports.R
 			return nil, err
 		}
 		summary.Figures, summary.Omitted = stored.Figures, stored.Omitted
+		summary.Tally = stored.Tally
 		summary.Run.Protocol = stored.Run.Protocol // a family has none
 	}
 	w.mutex.Lock()

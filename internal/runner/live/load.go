@@ -133,6 +133,9 @@ func summarize(samples []sample) *run.HostLoad {
 		}
 		own, others := usage(samples[from], to)
 		load.Own.Peak = max(load.Own.Peak, own)
+		if others > othersLimit*float64(load.Processors) {
+			load.Overloads = withOverload(load.Overloads, samples[from].at, to.at)
+		}
 		if others > load.Others.Peak {
 			load.Others.Peak, busiest = others, [2]sample{samples[from], to}
 		}
@@ -145,5 +148,17 @@ func summarize(samples []sample) *run.HostLoad {
 		load.Overloaded = fmt.Sprintf("%.2f of %d processors were busy on average, %.2f of them with the run itself",
 			total, load.Processors, load.Own.Mean)
 	}
+	if load.Own.Mean+load.Others.Mean > totalLimit*float64(load.Processors) {
+		load.Overloads = nil
+	}
 	return load
+}
+
+// withOverload appends a period, or extends the last one if they overlap.
+func withOverload(all []run.Overload, from, to time.Duration) []run.Overload {
+	if last := len(all) - 1; last >= 0 && all[last].To >= from {
+		all[last].To = to
+		return all
+	}
+	return append(all, run.Overload{From: from, To: to})
 }

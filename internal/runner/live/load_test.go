@@ -51,8 +51,11 @@ func TestSummarizeLoad(t *testing.T) {
 				samples = append(samples, now)
 			}
 		}
-		require.Equal(t, &run.HostLoad{Processors: 2, Own: c.own, Others: c.others, Overloaded: c.overloaded},
-			summarize(samples), name)
+		want := run.HostLoad{Processors: 2, Own: c.own, Others: c.others, Overloaded: c.overloaded}
+		if name == "a burst that the mean hides" { // each window with six of its ten seconds
+			want.Overloads = []run.Overload{{From: 16 * time.Second, To: 34 * time.Second}}
+		}
+		require.Equal(t, &want, summarize(samples), name)
 	}
 	require.Nil(t, summarize([]sample{{}}))
 }

@@ -10,12 +10,10 @@ import (
 	"muster/scenarios"
 )
 
-// standIn is the scenario that runs if all the chosen ones lack consent.
-const standIn = "calm"
-
 // Selection is what runs on a cluster, and what is withheld because its user has not consented to faults.
 type Selection struct {
-	// Scenarios are those to run, not yet fitted. NotRun names the others, each with its reason.
+	// Scenarios are those to run, not yet fitted. NotRun names the others, each with its reason. A member of a named
+	// group that lacks only consent is run.Undecided.
 	Scenarios []scenarios.Scenario
 	NotRun    []run.Omission
 	// Notice says that no fault was tested, and what consent would add. It is empty if nothing is withheld.
@@ -23,10 +21,9 @@ type Selection struct {
 }
 
 // Select applies the rule of consent. Without AllowsFaults, no scenario with faults runs, not even in part, because its
-// name would stand for faults that nobody has injected. If no other scenario is left, calm runs instead. It also leaves
-// out the scenarios of a group that cannot run. flagPrefix begins the caller's flags, such as "--". Select contacts
-// nothing.
-func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix string) (Selection, error) {
+// name would stand for faults that nobody has injected. It also leaves out the scenarios of a group that cannot run.
+// flagPrefix begins the caller's flags, such as "--". Select contacts nothing.
+func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix string) Selection {
 	consent, variables := flagPrefix+"allow-faults", "ALLOW_FAULTS=1"
 	if c.Commands == nil {
 		consent = flagPrefix + "commands FILE " + consent
@@ -41,42 +38,31 @@ func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix 
 		if runsPlainly := !harms && !c.AllowsFaults; runsPlainly {
 			fitted, err = c.FitWithoutFaults(s)
 		}
-		why := "faults need your consent: " + consent
+		omitted := run.Omission{Kind: run.NotRun, What: s.Name, Why: "faults need your consent: " + consent}
 		switch {
 		case isPermitted && (err == nil || !s.IsImplied):
 			selected.Scenarios = append(selected.Scenarios, s)
 			continue
 		case isPermitted:
-			why = err.Error()
+			omitted.Why = err.Error()
 		case err != nil:
 			withheld = append(withheld, s.Name)
-			why = "even with consent to faults, " + err.Error()
+			omitted.Why = "even with consent to faults, " + err.Error()
 		default:
 			withheld = append(withheld, s.Name)
 			possible = append(possible, s.Name)
 			kinds = append(kinds, harmfulKinds(fitted)...)
+			if len(s.Groups) > 0 {
+				omitted.Kind = run.Undecided
+			}
 		}
-		selected.NotRun = append(selected.NotRun, run.Omission{Kind: run.NotRun, What: s.Name, Why: why})
+		selected.NotRun = append(selected.NotRun, omitted)
 	}
-	if len(withheld) == 0 && len(selected.Scenarios) == 0 {
-		return selected, fmt.Errorf("none of these scenarios can run on that cluster; for example, %s",
-			selected.NotRun[0].Why)
+	if len(withheld) > 0 {
+		selected.Notice = words.Paragraph("NO FAULT WAS TESTED. Not run: " + strings.Join(withheld, ", ") + ".")
 	}
-	if len(withheld) == 0 {
-		return selected, nil
-	}
-	notice := "NO FAULT WAS TESTED. Not run: " + strings.Join(withheld, ", ") + "."
-	if len(selected.Scenarios) == 0 {
-		calm, err := scenarios.Find(standIn)
-		if err != nil {
-			return selected, err
-		}
-		selected.Scenarios = append(selected.Scenarios, calm)
-		notice += " Only " + standIn + " was tried, which has no faults."
-	}
-	selected.Notice = words.Paragraph(notice)
 	if len(possible) == 0 {
-		return selected, nil
+		return selected
 	}
 	offer := fmt.Sprintf("%s (for make: %s) would add %s.", consent, variables, words.ListOf(possible))
 	if c.Commands == nil {
@@ -85,7 +71,7 @@ func (c Cluster) Select(chosen []scenarios.Scenario, seeds []uint64, flagPrefix 
 			words.ListOf(slices.Compact(kinds)))
 	}
 	selected.Notice += words.Paragraph(offer)
-	return selected, nil
+	return selected
 }
 
 // harmfulKinds returns the kinds of fault that a scenario plans or may draw.

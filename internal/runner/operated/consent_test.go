@@ -28,8 +28,8 @@ faults: {pause: {run: [echo, "{node}"], undo: [echo, "{node}"]}}`), 0o666))
 		{Cluster{}, "calm", "calm", ""},
 		{Cluster{Commands: pauses, AllowsFaults: true}, "node-paused", "node-paused", ""},
 		{Cluster{Commands: pauses, AllowsFaults: true}, "failover", "node-paused", ""},
-		{Cluster{}, "leader-killed node-paused", "calm",
-			"NO FAULT WAS TESTED. Not run: leader-killed, node-paused. Only calm was tried, which has no faults. " +
+		{Cluster{}, "leader-killed node-paused", "",
+			"NO FAULT WAS TESTED. Not run: leader-killed, node-paused. " +
 				"--commands FILE --allow-faults (for make: COMMANDS=FILE ALLOW_FAULTS=1) would add leader-killed and " +
 				"node-paused. FILE must have your commands for kill and pause; see docs/your-cluster.md."},
 		// Consent is not offered for what would still not run: the file has no kill, and split needs five nodes.
@@ -41,10 +41,12 @@ faults: {pause: {run: [echo, "{node}"], undo: [echo, "{node}"]}}`), 0o666))
 		chosen, err := spec.FindScenarios(strings.Fields(c.chosen))
 		require.NoError(t, err)
 		c.cluster.Spec = spec
-		selected, err := c.cluster.Select(chosen, []uint64{1}, "--")
-		require.NoError(t, err)
-		require.Len(t, selected.Scenarios, 1)
-		require.Equal(t, c.runs, selected.Scenarios[0].Name)
+		selected := c.cluster.Select(chosen, []uint64{1}, "--")
+		var runs []string
+		for _, s := range selected.Scenarios {
+			runs = append(runs, s.Name)
+		}
+		require.Equal(t, c.runs, strings.Join(runs, " "))
 		require.Equal(t, c.notice, strings.Join(strings.Fields(selected.Notice), " "))
 	}
 }

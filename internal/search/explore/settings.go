@@ -104,7 +104,7 @@ func (c *Case) configure(configure func(scenarios.Scenario) (scenarios.Scenario,
 	// Some bounds follow the length of the run. The case's own times stay, because its faults are drawn for them.
 	lasts, stop := c.Scenario.Lasts, c.load().Stop
 	c.Scenario, err = configure(c.Scenario)
-	c.Scenario.Lasts, c.load().Stop, c.Scenario.SettingsFlag = lasts, stop, ""
+	c.Scenario.Lasts, c.load().Stop, c.Scenario.Flags = lasts, stop, nil
 	return err
 }
 

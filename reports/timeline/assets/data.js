@@ -48,7 +48,18 @@ const between = (marks, from, to) => marks.slice(countUntil(marks, from - 1), co
 async function unpack(packed) {
   const text = atob(packed);
   const bytes = new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
-  return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("gzip"))).json();
+  return parse(await new Response(new Response(bytes).body.pipeThrough(new DecompressionStream("gzip"))).text());
+}
+
+// HIDING matches the characters that hide or reorder text. In JSON, they can only be within strings.
+const HIDING = /[\x7f-\x9f\p{Bidi_Control}]|\\(?:u00[01][0-9a-f]|u202[89]|[bfr\\])/giu;
+
+// parse reads JSON, and turns those characters into visible escapes, as on muster's screens.
+function parse(json) {
+  return JSON.parse(json.replace(HIDING, (found) => {
+    if (found === "\\\\") return found;
+    return found.length > 1 ? `\\${found}` : `\\\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  }));
 }
 
 // rows calls make with the values of each row of a table.

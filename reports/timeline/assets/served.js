@@ -51,7 +51,7 @@ async function resultOf(response, progress) {
     if (done) throw new TypeError("the response has no result");
     const lines = (rest + value).split("\n");
     rest = lines.pop();
-    for (const sent of lines.map((line) => JSON.parse(line))) {
+    for (const sent of lines.map((line) => parse(line))) {
       if (typeof sent !== "string") return sent;
       progress(sent);
     }

@@ -18,6 +18,22 @@ import (
 // fieldSettingsFile names the settings file in messages about a scenario.
 const fieldSettingsFile = "cluster.settings_file"
 
+// flagsOf returns the flags that have asked for a description's protocol, profile and settings.
+func flagsOf(d system.Description) (flags []string) {
+	for _, given := range [][2]string{
+		{"--protocol", string(d.Clients.Protocol)}, {"--profile", string(d.Server.Profile)},
+		{"--settings", d.Server.Settings.File},
+	} {
+		if given[1] != "" {
+			flags = append(flags, given[:]...)
+		}
+	}
+	if d.Server.Settings.Production {
+		flags = append(flags, "--production")
+	}
+	return flags
+}
+
 // Configure gives a fitted scenario the settings of its file or of --settings, and the defaults that it is to start
 // from. It then applies all its settings, and returns what became of them. written holds the bounds that must stay.
 func Configure(
@@ -25,8 +41,8 @@ func Configure(
 ) (_ scenarios.Scenario, summary []run.Omission, _ error) {
 	c := &scenario.Cluster
 	path := cmp.Or(d.Server.Settings.File, c.SettingsFile)
-	c.SettingsFile, scenario.SettingsFlag = "", d.Server.Settings.File
-	scenario.ProductionFlag = d.Server.Settings.Production
+	c.SettingsFile = ""
+	scenario.Flags = flagsOf(d)
 	hasObjectives := scenario.HasObjectives()
 	measuresDefaults := hasObjectives && d.Can.RestoreDefaults
 	if path != "" || measuresDefaults {

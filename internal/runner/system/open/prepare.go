@@ -70,6 +70,7 @@ func Prepare(
 			return nil, nil, err
 		}
 	}
+	on.Chosen = chosen
 	chosen, refused, err := on.Supported(ctx, fitted.Scenarios, log)
 	on.omitted = fitted.Omitted
 	on.NotRun = append(fitted.NotRun, refused...)

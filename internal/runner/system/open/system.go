@@ -27,7 +27,8 @@ type System struct {
 	Programs *simulated.Programs
 	// Workload is the path of the clients' program, for a live system.
 	Workload string
-	// NotRun names the scenarios that Prepare has skipped.
+	// Chosen holds the scenarios that the user has chosen, and NotRun names those that Prepare has skipped.
+	Chosen []scenarios.Scenario
 	NotRun []run.Omission
 	// Refused holds the scenarios of NotRun that need a flag which the node refuses.
 	Refused []scenarios.Scenario

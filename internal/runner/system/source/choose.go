@@ -36,9 +36,9 @@ func (s Spec) FindScenarios(names []string) ([]scenarios.Scenario, error) {
 	switch {
 	case at > 0:
 	case s.Applications.Any():
-		chosen = implied(scenarios.ApplicationCatalog())
+		chosen = Implied(scenarios.ApplicationCatalog())
 	default:
-		chosen = implied(scenarios.Entries())
+		chosen = Implied(scenarios.Entries())
 	}
 	for _, name := range names[at+1:] {
 		unwanted, err := nameToLeaveOut(name, chosen)
@@ -65,9 +65,11 @@ func indexOf(all []scenarios.Scenario, name string) int {
 	return slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == name })
 }
 
-func implied(all []scenarios.Scenario) []scenarios.Scenario {
+// Implied marks scenarios that the user has chosen only with some groups, or else with the whole catalog.
+func Implied(all []scenarios.Scenario, groups ...string) []scenarios.Scenario {
 	for i := range all {
 		all[i].IsImplied = true
+		all[i].Groups = groups
 	}
 	return all
 }
@@ -92,6 +94,7 @@ func namedByAny(names []string) (chosen []scenarios.Scenario, _ error) {
 				return nil, fmt.Errorf("%s and %s both define a scenario %s; rename one", other, name, s.Name)
 			}
 			first.IsImplied = first.IsImplied && s.IsImplied
+			first.Groups = slices.Concat(first.Groups, s.Groups)
 		}
 	}
 	return chosen, nil
@@ -105,6 +108,7 @@ func OnlyScenarios(all []scenarios.Scenario, name string) ([]scenarios.Scenario,
 	var names []string
 	for _, s := range all {
 		if s.Name == name {
+			s.IsImplied = false
 			return []scenarios.Scenario{s}, nil
 		}
 		names = append(names, s.Name)
@@ -119,7 +123,7 @@ func named(name string) ([]scenarios.Scenario, error) {
 		return runs.ReadScenarios(name)
 	}
 	if topic, isTopic := scenarios.FindTopic(name); isTopic {
-		return implied(topic.Members()), nil
+		return Implied(topic.Members(), name), nil
 	}
 	if systemfile.Is(name) {
 		return nil, fmt.Errorf("%s is a system file, not a scenario; try leader-killed --system %[1]s", name)
