@@ -55,7 +55,7 @@ func TestRunDelaysOneGoroutine(t *testing.T) {
 	site := lineOf(t, "func set")
 	code, out, stderr := invoke(t,
 		racy("lose", "--at", "10ms=delay:1:12ms:"+site, "--at", "1s=delay:1:12ms:other.go:1")...)
-	require.Equal(t, exit.OK, code, stderr)
+	require.Equal(t, exit.Failed, code, stderr)
 	require.Contains(t, out, "total 197\n", "it overwrites the updates of the three others")
 	require.Contains(t, stderr, "n1: a goroutine was delayed 12 ms before `Mutex.Lock()` at "+site)
 	require.Contains(t, stderr, "at 1s had no effect: no goroutine reached other.go:1")

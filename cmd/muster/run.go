@@ -70,7 +70,8 @@ A program also fails if one of its assertions does: Always, AlwaysOrUnreachable 
 The last line of output is a hash of everything that happened. The same build and seed give the same output.
 
 Exit codes: 0 no program failed; 1 a program failed, or has a deadlocked or leaked goroutine; 2 the programs could not
-be built or run, the run was interrupted, or a goroutine kept waiting for a lock while a fault was still in force.`
+be built or run, the run was interrupted, a delay or preempt had no effect, or a goroutine kept waiting for a lock while
+a fault was still in force.`
 
 func newRunCommand() *cobra.Command {
 	var s run.Simulation

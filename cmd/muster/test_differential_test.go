@@ -98,19 +98,23 @@ func TestTestNamesWhatItLeavesOut(t *testing.T) {
 	slow.Test(t, buildsTests)
 	t.Parallel()
 	dir := unpacked(t, "files")
-	for _, row := range []struct{ line, output string }{
-		{"TEST ./asm", `--- SKIP: TestFast.*: a.go and b_test.go\nok .* \[left out: 1 test, 2 files\]\n`},
-		{"TEST ./calls", `: a.go\nok .* \[left out: 1 file\]\n`},
-		{"INTEGRATION=1 TEST ./tool", `--- SKIP: TestTool.*another program.*\[left out: 1 test, \$INTEGRATION\]\n`},
-		{"CGO_ENABLED=1 TEST ./c", `cgo.*--- SKIP: TestC.*\[cannot be built for simulated machines\]`},
-		{"TEST ./main", `\?.*\[not available on simulated machines: starting another program\]`},
+	for _, row := range []struct {
+		line   string
+		code   int
+		output string
+	}{
+		{"TEST ./asm", 0, `--- SKIP: TestFast.*: a.go and b_test.go\nok .* \[left out: 1 test, 2 files\]\n`},
+		{"TEST ./calls", 0, `: a.go\nok .* \[left out: 1 file\]\n`},
+		{"INTEGRATION=1 TEST ./tool", 0, `--- SKIP: TestTool.*another program.*\[left out: 1 test, \$INTEGRATION\]\n`},
+		{"CGO_ENABLED=1 TEST ./c", 2, `cgo.*--- SKIP: TestC.*\[cannot be built for simulated machines\]`},
+		{"TEST ./main", 2, `\?.*\[not available on simulated machines: starting another program\]`},
 	} {
 		t.Run(row.line, func(t *testing.T) {
 			code, _ := verdicts(t, dir, "go", row.line)
 			require.Equal(t, 1, code)
 			output, code := inFolder(t, dir, strings.Replace(row.line, "TEST", "muster test", 1))
 			assert.Regexp(t, "(?s)"+row.output, output)
-			assert.Zero(t, code)
+			assert.Equal(t, row.code, code)
 		})
 	}
 }

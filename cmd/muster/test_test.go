@@ -205,13 +205,13 @@ func TestTestOutcomes(t *testing.T) {
 		{"./crowd -v", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
 		{"./crowd -json", 1, `timed out.*repeat: .*(crowd.wait\(.*){80}`},
 		{"./flaky --preempt --for 1h -failfast -j1", 1, "1 test with .*1 has a race\n"},
-		{"./flaky --delay stock.go:1#1=1ms", 0, "no run reached --delay stock.go:1#1=1ms"},
+		{"./flaky --delay stock.go:1#1=1ms", 2, "no run reached --delay stock.go:1#1=1ms"},
 		{"./flaky -run Sleeps --delay stock_test.go:27#1=1s", 0, "1 test with 4 seeds\n"}, // the go statement
 		{"./flaky -run Sleeps --delay stock_test.go:27#2=1s", 1, "; 1 fails with --delay\n"},
-		{"./deadly -run StartsATool", 0, "--- SKIP: TestStartsATool.*another program\nok"},
+		{"./deadly -run StartsATool", 2, "--- SKIP: TestStartsATool.*another program\nok"},
 		{"./deadly -failfast -run 'StartsItself|Refused'", 1, "Refused.* 2 tests"},
 		{"./deadly -failfast -run 'Refused|Before'", 1, "Refused.* 1 test "},
-		{"./deadly --env MAIN=needs", 0, `\[not available on simulated machines: starting another program\]`},
+		{"./deadly --env MAIN=needs", 2, `\[not available on simulated machines: starting another program\]`},
 		{"./deadly --env MAIN=fails -run Turn", 1, "exit status 3.*repeat: .* --env MAIN=hidden:"},
 		{"./deadly --env MAIN=fails -run StartsATool", 1, "exit status 3"},
 		{"./deadly --env MAIN=hangs -run Turn", 1, `still running after 11m0s.*deadly.TestMain`},
@@ -234,7 +234,7 @@ func TestTestOutcomes(t *testing.T) {
 		{"flaky/stock_test.go", 2, "name its package"},
 	} {
 		t.Run(row.arguments, func(t *testing.T) {
-			if row.code != exit.Failed {
+			if row.code != exit.Failed || strings.HasPrefix(row.arguments, "./") {
 				slow.Test(t, buildsTests)
 			}
 			output, code := inShop(t, "muster test "+row.arguments+" 2>&1")

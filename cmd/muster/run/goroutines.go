@@ -26,21 +26,22 @@ var BlockedModes = []string{failBlocked, reportBlocked, ignoreBlocked}
 // stacksShown limits the stacks of blocked goroutines that are printed.
 const stacksShown = 20
 
-// reportDelays prints the effect of each fault that delays goroutines.
-func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) {
+// reportDelays prints the effect of each fault that delays goroutines, and describes those that had none.
+func (s Simulation) reportDelays(stage *simulated.Stage, faults []fault) (idle []string) {
 	for i, f := range faults {
 		if !f.kind.Has(run.Preempts) && !f.kind.HasOnly(run.DelaysGoroutine) {
 			continue
 		}
 		switch evidence := stage.Evidence(i + 1); {
 		case !evidence.HadEffect:
-			fmt.Fprintf(s.Stderr, "warning: %s at %v had no effect: %s\n", f.text, f.at, evidence.Text)
+			idle = append(idle, fmt.Sprintf("%s at %v had no effect: %s", f.text, f.at, evidence.Text))
 		case f.kind.Has(run.Preempts) && !s.Delays:
 			fmt.Fprintf(s.Stderr, "%s: %s; --delays lists each delay\n", f.text, evidence.Text)
 		default:
 			fmt.Fprintf(s.Stderr, "%s: %s\n", f.text, evidence.Text)
 		}
 	}
+	return idle
 }
 
 func isAlive(m *sim.Machine) bool { return m.Status() == sim.Running || m.Status() == sim.Paused }
@@ -136,7 +137,7 @@ func remainingFault(faults []fault) (_ fault, found bool) {
 
 // conclude returns the error for the programs that have failed and the goroutines that are blocked, or nil. As with the
 // property unblocked, waiting for a lock proves nothing while a fault is in force.
-func (s Simulation) conclude(failed []string, blocked []run.Blocked, faults []fault) error {
+func (s Simulation) conclude(failed, idle []string, blocked []run.Blocked, faults []fault) error {
 	remaining, hasFault := remainingFault(faults)
 	if at := slices.IndexFunc(blocked, func(b run.Blocked) bool { return b.Unreachable || !hasFault }); at >= 0 {
 		failed = append(failed, blocked[at].String())
@@ -147,6 +148,8 @@ func (s Simulation) conclude(failed []string, blocked []run.Blocked, faults []fa
 	case len(blocked) > 0:
 		return exit.Failedf("undecided: goroutines kept waiting for a lock, but %s was still in force; undo it with --at",
 			remaining.text)
+	case len(idle) > 0:
+		return exit.Failedf("undecided: %s", strings.Join(idle, "; "))
 	}
 	return nil
 }

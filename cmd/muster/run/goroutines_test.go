@@ -25,6 +25,13 @@ func TestBlockedGoroutinesNeverPass(t *testing.T) {
 		"at a lock during a cut":   {atLock, []fault{cut}, exit.Failed},
 		"unreachable during a cut": {unreachable, []fault{cut}, exit.Unexpected},
 	} {
-		require.Equal(t, c.want, exit.Code(Simulation{Limit: time.Minute}.conclude(nil, c.blocked, c.faults)), name)
+		err := Simulation{Limit: time.Minute}.conclude(nil, nil, c.blocked, c.faults)
+		require.Equal(t, c.want, exit.Code(err), name)
 	}
+}
+
+func TestADelayWithoutEffectIsUndecided(t *testing.T) {
+	idle := []string{"delay:1:1ms:a.go:1 at 1s had no effect"}
+	require.Equal(t, exit.Failed, exit.Code(Simulation{}.conclude(nil, idle, nil, nil)))
+	require.Equal(t, exit.Unexpected, exit.Code(Simulation{}.conclude([]string{"n1"}, idle, nil, nil)))
 }

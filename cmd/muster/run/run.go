@@ -128,8 +128,9 @@ func (s Simulation) Run(ctx context.Context) error {
 	err = s.simulate(ctx, stage, out, faults)
 	took := time.Since(began)
 	var blocked []run.Blocked
+	var idle []string
 	if err == nil {
-		s.reportDelays(stage, faults)
+		idle = s.reportDelays(stage, faults)
 		s.reportRunning(world)
 		blocked, err = s.reportBlocked(ctx, stage)
 	}
@@ -146,7 +147,7 @@ func (s Simulation) Run(ctx context.Context) error {
 	if err := world.Close(); err != nil {
 		return err
 	}
-	return s.conclude(out.failed, blocked, faults)
+	return s.conclude(out.failed, idle, blocked, faults)
 }
 
 // check validates the flags that need no machines.

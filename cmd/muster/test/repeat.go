@@ -55,6 +55,7 @@ func (r *packageRun) followEdits(ctx context.Context) (compare func(*Results)) {
 		switch {
 		case !exists:
 			r.out.line("", "muster: %s with --preempt", rerun.Gone(d.Site))
+			r.tally.missedDelays++
 			continue
 		case now != d.Site:
 			r.out.line("", "muster: %s is now %s", d.Site, now)

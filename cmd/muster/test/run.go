@@ -79,6 +79,7 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 // skip reports a package that has no binary, with the tests that go test would run.
 func (r *packageRun) skip(why string) {
 	r.reportExcluded(r.testsIn(r.pack.tests()))
+	r.tally.skippedPackages++
 	r.out.skipped(why)
 }
 
@@ -161,8 +162,10 @@ func (r *packageRun) test(ctx context.Context) (passed bool, _ error) {
 	}
 	compare(results)
 	for _, d := range results.Unreached {
-		r.out.line("", "muster: no run reached --delay %s; if the code has changed, search again with --preempt",
-			FormatDelay(d))
+		r.out.line("", "muster: no run reached --delay %s", FormatDelay(d))
+	}
+	if isEdited := r.repeated != ""; !isEdited { // a fix may keep the run from the delay, as compare has shown
+		r.tally.missedDelays += len(results.Unreached)
 	}
 	return !results.Failed(), r.conclude(results, time.Since(began))
 }
@@ -216,6 +219,7 @@ func (r *packageRun) conclude(results *Results, took time.Duration) error {
 		_, lacked = results.Main.SkippedFor()
 	}
 	if lacked != "" {
+		r.tally.skippedPackages++
 		r.out.skipped(needs(lacked))
 		return nil
 	}

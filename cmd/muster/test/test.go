@@ -88,8 +88,14 @@ func (c *Command) Run(ctx context.Context) error {
 		fmt.Fprintln(c.Stdout, "FAIL")
 	}
 	c.summarize()
-	if failed {
+	switch {
+	case failed:
 		return exit.With(exit.Unexpected, nil)
+	case c.tally.missedDelays > 0:
+		return exit.Failedf("undecided: the tests passed without %s of --delay; search again with --preempt",
+			words.Counted(c.tally.missedDelays, "delay"))
+	case c.tally.hasOnlyOmissions() && !c.List:
+		return exit.Failedf("undecided: no test ran to its end on a simulated machine; run them with go test")
 	}
 	return nil
 }
