@@ -61,6 +61,8 @@ type Site struct {
 	Call string
 	// Times holds the times of some calls, in order.
 	Times []time.Duration
+	// TearableTimes is like Times, for the writes that a power cut could tear.
+	TearableTimes []time.Duration
 	// Stack begins with the innermost frame, and leaves out the standard library.
 	Stack []Frame
 }

@@ -83,12 +83,12 @@ func diskSurvey(of string, plan ...Step) Trial {
 	return Trial{Scenario: s}
 }
 
-// atEachPlace returns the trials at the latest call of each site that changes a disk.
-func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
+// latestCalls returns each site that changes a disk by its name, with only the latest of its times that a trial can hit.
+func (s Scenario) latestCalls(sites []Site, timesOf func(Site) []time.Duration) map[string]Site {
 	latest := map[string]Site{}
 	for _, site := range sites {
-		site.Times = slices.DeleteFunc(slices.Clone(site.Times), func(at time.Duration) bool {
-			return !survey.canAimAt(callOf(site), at)
+		site.Times = slices.DeleteFunc(slices.Clone(timesOf(site)), func(at time.Duration) bool {
+			return !s.canAimAt(callOf(site), at)
 		})
 		if callOf(site) == SendCall || len(site.Times) == 0 {
 			continue
@@ -98,11 +98,23 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 			latest[site.Call] = site
 		}
 	}
+	return latest
+}
+
+// atEachPlace returns the trials at the latest call of each site that changes a disk. To tear a write, it takes the
+// latest one that can tear.
+func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
+	latest := survey.latestCalls(sites, func(s Site) []time.Duration { return s.Times })
+	tearable := survey.latestCalls(sites, func(s Site) []time.Duration { return s.TearableTimes })
 	isContinuedAt := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		site := latest[name]
-		node := Node(site.Node)
 		for _, survives := range survivalsAfter(callOf(site), survey.Cluster.Disk) {
+			site := site
+			if torn, canTear := tearable[name]; canTear && survives == run.SurviveTorn {
+				site = torn
+			}
+			node := Node(site.Node)
 			cut := CrashAfterCall(node, site.Call)
 			cut.Delay = restartDelay / 2 // a sync takes some time
 			cut.Survives = survives
@@ -114,6 +126,7 @@ func atEachPlace(survey Scenario, sites []Site) (trials []Trial) {
 			}
 			trials = append(trials, survey.trialAt(site, what, cut, restart...))
 		}
+		node := Node(site.Node)
 		fail := FailCall(node, site.Call)
 		trials = append(trials, survey.trialAt(site, "gets an I/O error and is restarted", fail,
 			DiskRepair(node), Kill(node), Restart(node)))

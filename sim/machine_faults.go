@@ -113,6 +113,15 @@ func (m *Machine) SetDiskFaults(f disk.Faults) error {
 	return nil
 }
 
+// Tearable returns how many bytes a crash could tear now, including the program's stores into mapped files. See
+// disk.Disk.Tearable.
+func (m *Machine) Tearable() int64 {
+	if m.alive() == nil {
+		m.process.WriteBack()
+	}
+	return m.disk.Tearable()
+}
+
 // FailDiskOnce lets after disk operations pass and fails the next one with err. See disk.Disk.FailOnce.
 func (m *Machine) FailDiskOnce(after uint64, err disk.Errno) error {
 	if err := m.usable(); err != nil {

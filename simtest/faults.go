@@ -171,7 +171,7 @@ func (m *Machine) awaitWrite(latest time.Duration) bool {
 		slowBy(writeTakes)
 		defer slowBy(0)
 	}
-	writing := func() bool { return disk.Tearable() > 0 }
+	writing := func() bool { return m.machine.Tearable() > 0 }
 	return w.until("write "+m.Name(), latest, writing) && writing()
 }
 

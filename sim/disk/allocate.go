@@ -1,6 +1,8 @@
 package disk
 
 import (
+	"bytes"
+	"math/bits"
 	"slices"
 
 	"muster/sim/random"
@@ -8,6 +10,9 @@ import (
 
 // extent is the blocks from begin to before end.
 type extent struct{ begin, end int }
+
+// covers reports whether e holds all blocks of a file.
+func (e extent) covers(blocks []*block) bool { return e.begin == 0 && e.end >= len(blocks) }
 
 // extents is a set of blocks, as sorted extents that do not touch. It is never modified in place.
 type extents []extent
@@ -112,7 +117,7 @@ func (d *Disk) Allocate(i Inode, offset, length int64, how Allocation, now int64
 	}
 	end, before := offset+length, n.blocksUsed()
 	if how&Reserve != 0 {
-		grown := file{blocks: n.blocks, reserved: n.reserved.with(extent{int(offset / blockBytes), blocksFor(end)})}
+		grown := file{blocks: n.blocks, reserved: n.reserved.with(pagesOf(offset, length))}
 		needed := (grown.blocksUsed() - before) * blockBytes
 		if d.capacity > 0 && needed > 0 && d.used+needed > d.capacity {
 			d.counters.Full++
@@ -163,23 +168,33 @@ func (f *file) durableBlock(i int) *block {
 // changedSectors returns the offsets of the first sector that differs from the durable content, and of the end of the
 // last.
 func (f *file) changedSectors() (begin, end int64) {
-	for i := f.dirty; i < len(f.blocks); i++ {
-		if f.blocks[i] == f.durableBlock(i) {
-			continue
-		}
-		present, durable := f.blocks[i].content(), f.durableBlock(i).content()
-		for at := 0; at < blockBytes; at += sectorBytes {
-			if slices.Equal(present[at:at+sectorBytes], durable[at:at+sectorBytes]) {
-				continue
-			}
-			sector := int64(i)*blockBytes + int64(at)
-			if end == 0 {
-				begin = sector
-			}
-			end = sector + sectorBytes
+	first, last := f.dirty, len(f.blocks)-1
+	for first <= last && f.changesIn(first) == 0 {
+		first++
+	}
+	if first > last {
+		return 0, 0
+	}
+	for f.changesIn(last) == 0 {
+		last--
+	}
+	begin = int64(first)*blockBytes + int64(bits.TrailingZeros8(f.changesIn(first)))*sectorBytes
+	end = int64(last)*blockBytes + int64(bits.Len8(f.changesIn(last)))*sectorBytes
+	return begin, end
+}
+
+// changesIn returns a bit for each sector of block i that differs from the durable content.
+func (f *file) changesIn(i int) (sectors uint8) {
+	if f.blocks[i] == f.durableBlock(i) {
+		return 0
+	}
+	present, durable := f.blocks[i].content(), f.durableBlock(i).content()
+	for at := 0; at < blockBytes; at += sectorBytes {
+		if !bytes.Equal(present[at:at+sectorBytes], durable[at:at+sectorBytes]) {
+			sectors |= 1 << (at / sectorBytes)
 		}
 	}
-	return begin, end
+	return sectors
 }
 
 // tearSectors keeps the first of a preallocated file's changed sectors. The file's size does not say where its data

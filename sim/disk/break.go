@@ -18,11 +18,27 @@ func (f *file) isWrittenInPlace() bool {
 	return (f.preallocated || f.rewritten) && f.size >= f.syncedSize
 }
 
+// isRefilled reports whether the file was cut off and then appended to, and neither is durable.
+func (f *file) isRefilled() bool {
+	return f.cuts != f.syncedCuts && f.size > f.cutTo && !f.preallocated
+}
+
+// keepCut makes the last truncation of a refilled file count as durable, so that its new end tears like any append. The
+// caller must then tear the file, and keep the result.
+func (f *file) keepCut() {
+	f.syncedCuts = f.cuts
+	f.syncedSize = f.cutTo
+	f.rewritten = false
+}
+
 // tearable returns the length of the file's unsynced writes, or 0 if a crash cannot leave them half done.
 func (f *file) tearable() int64 {
 	length := f.tail()
 	atomic := int64(1)
-	if f.isWrittenInPlace() {
+	switch {
+	case f.isRefilled():
+		length = f.size - f.cutTo
+	case f.isWrittenInPlace():
 		begin, end := f.changedSectors()
 		length = end - begin
 		atomic = sectorBytes

@@ -15,7 +15,8 @@
 //   - In mode [Ext4], any Sync also makes all earlier creations, renames and removals durable, as a commit of ext4's
 //     journal does. In mode [Strict] a name needs a sync of the directory that lists it, as fsync(2) says. In mode
 //     [Common] a sync of a new file will also do, but not for a later rename.
-//   - A write with O_SYNC (SyncRange) makes its own pages and the file's size durable, and no other pages.
+//   - The sync of a range, as after a write with O_SYNC, makes its own pages and the file's size durable, and no other
+//     pages.
 //   - Sync of one file writes no other file's content.
 //   - Data that a failed Sync did not write is lost at the next crash. As on Linux, its pages stay readable but are
 //     marked clean, so the next Sync succeeds. After the crash the file has its new size, with old content or zeros in
@@ -25,8 +26,10 @@
 //     name has the old content or the new. In other modes it may be empty, as on XFS: sync before you rename.
 //   - A file is created with its permissions. A change of them (Chmod) becomes durable with the file's next sync, or
 //     with its next name. Space that Allocate reserves becomes durable with the next sync.
+//   - Nothing survives in /dev/shm.
 //
-// [Tail] lets part of the unsynced data survive a crash, which produces torn and reordered writes.
+// [Tail] lets part of the unsynced data survive a crash, which produces torn and reordered writes. An append may
+// tear at any byte, also after a truncation that is not durable yet. A write in place tears between sectors.
 //
 // [Faults] adds EIO, slow syncs and syncs that do nothing. SetCapacity fills the disk, and Rot flips bits.
 //
@@ -34,5 +37,5 @@
 //
 // All hard links of a file become durable together, whichever name or directory is synced.
 //
-// Unlike on a real disk, a write with O_SYNC is never torn, and reading a file does not change its access time.
+// Unlike on a real disk, reading a file does not change its access time.
 package disk

@@ -30,6 +30,9 @@ type file struct {
 	// lost holds, by index, the blocks that a failed sync did not write and that are unchanged since. It may be nil and
 	// is never modified in place.
 	lost []*block
+	// cuts counts the truncations below syncedSize, and syncedCuts those that are durable. The last one left cutTo bytes.
+	cuts, syncedCuts uint64
+	cutTo            int64
 
 	// The blocks that Allocate has taken from the capacity, written or not.
 	reserved, syncedReserved extents
@@ -41,6 +44,7 @@ func blocksFor(size int64) int { return int((size + blockBytes - 1) / blockBytes
 // keep makes the content durable, except for lost blocks. The caller has sealed the disk.
 func (f *file) keep() {
 	f.syncedSize, f.rewritten = f.size, false
+	f.syncedCuts = f.cuts
 	if f.lost != nil {
 		f.synced = f.written()
 		f.dirty = 0
@@ -56,10 +60,20 @@ func (f *file) keep() {
 	f.dirty = len(f.blocks)
 }
 
-// keepVersion is like keep for a content that differs from the present one.
-func (f *file) keepVersion(v version) {
+// keepPages is like keep for some pages and the size of a version, which may differ from the present content.
+func (f *file) keepPages(v version, pages extent) {
+	if !pages.covers(v.blocks) { // the other pages keep their durable content, just as lost ones do
+		part := file{blocks: v.blocks, size: v.size, synced: f.synced, lost: make([]*block, len(v.blocks))}
+		for i, b := range v.blocks {
+			if isOutside := i < pages.begin || i >= pages.end; isOutside && part.dirtyAt(i) {
+				part.lost[i] = b
+			}
+		}
+		v.blocks = part.written()
+	}
 	old := file{blocks: v.blocks, size: v.size, synced: f.synced, lost: f.lost}
 	f.synced, f.syncedSize = old.written(), v.size
+	f.syncedCuts = v.cuts
 	f.dirty = 0
 	for f.dirty < min(len(f.blocks), len(f.synced)) && f.blocks[f.dirty] == f.synced[f.dirty] {
 		f.dirty++
@@ -126,6 +140,7 @@ func (f *file) written() []*block {
 func (f *file) revert() {
 	f.blocks = append(f.blocks[:f.dirty], f.synced[f.dirty:]...)
 	f.size = f.syncedSize
+	f.syncedCuts = f.cuts
 	f.dirty, f.rewritten, f.lost = len(f.blocks), false, nil
 }
 
@@ -233,6 +248,10 @@ func (d *Disk) resize(f *file, size int64) {
 	}
 	f.preallocated = f.preallocated && size > f.size
 	f.touch(size)
+	if size < min(f.size, f.syncedSize) {
+		f.cuts++
+		f.cutTo = size
+	}
 	keep := blocksFor(size)
 	for len(f.blocks) < keep {
 		f.blocks = append(f.blocks, nil)
@@ -291,6 +310,20 @@ func (d *Disk) WriteAt(i Inode, p []byte, offset int64, now int64) (int, Errno) 
 	case d.fails(d.faults.WriteFails):
 		return 0, d.failure
 	}
+	return d.store(n, p, offset, now)
+}
+
+// Store is like WriteAt, for what a program has stored in a mapping, within the size of its file. No fault fails it,
+// since only the page cache is involved. Errors: EBADF, EISDIR, ENOSPC.
+func (d *Disk) Store(i Inode, p []byte, offset int64, now int64) Errno {
+	n, err := d.file(i)
+	if err == OK {
+		_, err = d.store(n, p, offset, now)
+	}
+	return err
+}
+
+func (d *Disk) store(n *node, p []byte, offset int64, now int64) (int, Errno) {
 	done := d.write(&n.file, p, offset)
 	if done == 0 && len(p) > 0 {
 		d.counters.Full++

@@ -32,6 +32,36 @@ func TestWhatSurvivesCanBeChosen(t *testing.T) {
 	}
 }
 
+func TestAFileThatIsRewrittenAfterATruncationCanTear(t *testing.T) {
+	stream := random.New(1).Stream("crash")
+	for _, written := range []string{"kept;new", "kept;new record", "kept;a new and longer record"} {
+		for range 20 {
+			m := newMachine(t)
+			file := m.synced("state", "kept;old record")
+			require.Equal(t, disk.OK, m.Truncate(file, int64(len("kept;")), 1))
+			require.Zero(t, m.Tearable())
+			m.append(file, strings.TrimPrefix(written, "kept;"))
+			require.EqualValues(t, len(written)-len("kept;"), m.Tearable())
+			durable := m.Clone()
+			m.Crash(disk.BreakTail, &stream)
+			content, _ := m.ReadFile("state")
+			require.Regexp(t, "^kept;", string(content))
+			require.NotContains(t, []string{"kept;old record", written}, string(content))
+
+			id, _ := durable.BeginSync(file, 0, disk.WholeFile)
+			require.Equal(t, disk.OK, durable.EndSync(id))
+			require.Zero(t, durable.Tearable())
+		}
+	}
+}
+
+func TestSharedMemoryNeverSurvives(t *testing.T) {
+	m := newMachine(t)
+	m.durable("/dev/shm/state", "x")
+	m.Crash(disk.LoseTail, nil)
+	require.Equal(t, []string{"dev/"}, tree(t, m.Disk))
+}
+
 func TestATornWriteLosesItsLastSector(t *testing.T) {
 	for seed := range uint64(20) {
 		m := newMachine(t)

@@ -15,6 +15,7 @@ type SyncID uint64
 type flush struct {
 	id      SyncID
 	inode   Inode
+	pages   extent    // of the content, which it writes
 	content *version  // nil if there is none left to write
 	names   namespace // likewise
 }
@@ -23,36 +24,47 @@ type flush struct {
 type version struct {
 	blocks []*block
 	size   int64
+	cuts   uint64 // see file.cuts
+}
+
+// only returns the version's blocks, with nil for those outside pages.
+func (v version) only(pages extent) []*block {
+	if pages.covers(v.blocks) {
+		return v.blocks
+	}
+	blocks := make([]*block, len(v.blocks))
+	for i := pages.begin; i < min(pages.end, len(blocks)); i++ {
+		blocks[i] = v.blocks[i]
+	}
+	return blocks
+}
+
+// WholeFile is a length that reaches the end of any file.
+const WholeFile = largestFile
+
+// pagesOf returns the pages that hold length bytes from an offset on.
+func pagesOf(offset, length int64) extent {
+	return extent{int(offset / blockBytes), blocksFor(offset + length)}
 }
 
 // Sync makes a file's content or a directory's entries durable at once. In mode Ext4 that includes all names. Data
 // that a failed Sync did not write is not retried; see the package documentation. Errors: EBADF, EIO.
-func (d *Disk) Sync(i Inode) Errno {
-	n := d.nodes[i]
-	if n == nil {
-		return EBADF
-	}
-	return d.SyncRange(i, 0, n.size)
-}
+func (d *Disk) Sync(i Inode) Errno { return d.SyncRange(i, 0, WholeFile) }
 
 // SyncRange is like Sync, but writes only the pages that hold the given bytes, and the file's size. Linux does that
-// after a write with O_SYNC.
+// for msync, and after a write with O_SYNC.
 func (d *Disk) SyncRange(i Inode, offset, length int64) Errno {
 	n := d.nodes[i]
 	if n == nil {
 		return EBADF
 	}
 	d.seal()
-	from, to := int(offset/blockBytes), blocksFor(offset+length)
-	whole := from <= n.dirty && to >= len(n.blocks)
-	tried := n.blocks
-	if !whole {
-		tried = make([]*block, len(n.blocks))
-		for i := from; i < min(to, len(tried)); i++ {
-			tried[i] = n.blocks[i]
-		}
+	pages := pagesOf(offset, length)
+	if pages.begin <= n.dirty && pages.end >= len(n.blocks) {
+		pages.begin = 0 // the pages before are clean
 	}
-	if writes, err := d.attemptSync(n, tried); !writes {
+	present := version{n.blocks, n.size, n.cuts}
+	if writes, err := d.attemptSync(n, present.only(pages)); !writes {
 		return err
 	}
 	if d.syncsNames(n) {
@@ -60,18 +72,11 @@ func (d *Disk) SyncRange(i Inode, offset, length int64) Errno {
 		d.syncNamesOf(nil, n)
 	}
 	d.completeContent(n, len(d.flushes))
-	if whole {
+	if pages.covers(n.blocks) {
 		n.keep()
-		return OK
+	} else {
+		n.keepPages(present, pages)
 	}
-	// The other dirty pages keep their durable content, just as lost ones do.
-	part := file{blocks: n.blocks, size: n.size, synced: n.synced, lost: make([]*block, len(n.blocks))}
-	for i, b := range n.blocks {
-		if b != tried[i] && n.dirtyAt(i) {
-			part.lost[i] = b
-		}
-	}
-	n.keepVersion(version{part.written(), n.size})
 	return OK
 }
 
@@ -87,19 +92,19 @@ func (d *Disk) Dirty() (dirty []Inode) {
 	return dirty
 }
 
-// BeginSync starts a sync that takes time. EndSync makes durable what Sync would make durable now, and nothing that is
-// written in between. Error: EBADF.
-func (d *Disk) BeginSync(i Inode) (SyncID, Errno) {
+// BeginSync starts a sync that takes time. EndSync makes durable what SyncRange would make durable now, and nothing
+// that is written in between. Error: EBADF.
+func (d *Disk) BeginSync(i Inode, offset, length int64) (SyncID, Errno) {
 	n := d.nodes[i]
 	if n == nil {
 		return 0, EBADF
 	}
 	n.uses++
 	d.lastSync++
-	f := flush{id: d.lastSync, inode: i}
+	f := flush{id: d.lastSync, inode: i, pages: pagesOf(offset, length)}
 	if !n.directory {
 		d.seal()
-		f.content = &version{slices.Clone(n.blocks), n.size}
+		f.content = &version{slices.Clone(n.blocks), n.size, n.cuts}
 	}
 	if d.syncsNames(n) && d.namesChanged {
 		f.names = d.copyNames()
@@ -118,7 +123,7 @@ func (d *Disk) EndSync(id SyncID) Errno {
 	n := d.nodes[f.inode]
 	var tried []*block
 	if f.content != nil {
-		tried = f.content.blocks
+		tried = f.content.only(f.pages)
 	}
 	writes, err := d.attemptSync(n, tried)
 	if writes {
@@ -162,7 +167,7 @@ func (d *Disk) writeBack(n *node) {
 func (d *Disk) completeContent(n *node, count int) {
 	for i := range d.flushes[:count] {
 		if f := &d.flushes[i]; f.inode == n.number && f.content != nil {
-			n.keepVersion(*f.content)
+			n.keepPages(*f.content, f.pages)
 			f.content = nil
 		}
 	}

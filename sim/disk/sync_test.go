@@ -14,7 +14,7 @@ import (
 
 // begin starts a sync and returns the function that ends it.
 func (m machine) begin(i disk.Inode) func() {
-	id, err := m.BeginSync(i)
+	id, err := m.BeginSync(i, 0, disk.WholeFile)
 	require.Equal(m.t, disk.OK, err)
 	return func() { require.Equal(m.t, disk.OK, m.EndSync(id)) }
 }
@@ -57,7 +57,7 @@ func TestWhatASyncCovers(t *testing.T) {
 		{"a failed one loses only what it tried to write", func(m machine) {
 			i := m.durable("log", "")
 			m.append(i, a)
-			id, _ := m.BeginSync(i)
+			id, _ := m.BeginSync(i, 0, disk.WholeFile)
 			m.append(i, b)
 			m.FailOnce(0, disk.EIO)
 			require.Equal(m.t, disk.EIO, m.EndSync(id))
@@ -281,7 +281,7 @@ func TestAVolumeIsDurableOnceItIsCreated(t *testing.T) {
 	for _, mode := range []disk.Mode{disk.Ext4, disk.Strict} {
 		d := disk.New(disk.Options{Mode: mode, Volume: "data"})
 		require.Equal(t, disk.OK, d.Mkdir(disk.Root, "/early", 0))
-		earlier, _ := d.BeginSync(disk.Root)
+		earlier, _ := d.BeginSync(disk.Root, 0, disk.WholeFile)
 		for _, path := range []string{"/other", "/data", "/data/data"} {
 			require.Equal(t, disk.OK, d.Mkdir(disk.Root, path, 0))
 		}

@@ -14,7 +14,8 @@ import (
 // CallSite is a distinct stack from which a program changes its disk or sends to the network.
 type CallSite struct {
 	// Call is create, write, sync, rename, remove, truncate or send. A send to another machine continues with the kind
-	// of its message: "send to port 8848 (POST nacos ns instance)".
+	// of its message: "send to port 8848 (POST nacos ns instance)". A write with O_SYNC has two sites with one stack,
+	// a write and a sync. So has the sync of a mapped file, whose write stands for the stores since the last one.
 	Call string
 	// Function is the innermost function outside the standard library, or else the one that the goroutine runs, without
 	// the folders of its package: "storage.(*Log).Append". An inlined function counts as part of its caller.
@@ -38,7 +39,14 @@ func (s CallSite) String() string {
 // classifier returns the CallSite.Call of a request, or "" if it changes neither the disk nor the network.
 type classifier func(p *Process, r *request) string
 
-// classifierOf returns the classifier of a system call, or nil if it never has a site.
+// The calls of sites that have rules of their own, apart from sendCall.
+const (
+	writeCall = "write"
+	syncCall  = "sync"
+)
+
+// classifierOf returns the classifier of a system call, or nil if it never has a site. It does not cover the sync that
+// the call may order.
 func classifierOf(name string) classifier {
 	always := func(call string) classifier { return func(*Process, *request) string { return call } }
 	switch name {
@@ -46,15 +54,13 @@ func classifierOf(name string) classifier {
 		return byDestination(0)
 	case "splice", "copy_file_range":
 		return byDestination(2)
-	case "fsync", "fdatasync", "syncfs", "msync":
-		return always("sync")
 	case "renameat", "renameat2":
 		return always("rename")
 	case "unlinkat":
 		return always("remove")
 	case "truncate", "ftruncate":
 		return always("truncate")
-	case "mkdirat", "linkat", "symlinkat":
+	case "mkdirat", "mknodat", "linkat", "symlinkat":
 		return always("create")
 	case "openat":
 		return byOpenFlags
@@ -67,9 +73,37 @@ func byDestination(argument int) classifier {
 	return func(p *Process, r *request) string {
 		switch d := p.usable(r.int(argument)); {
 		case d != nil && d.kind == file:
-			return "write"
+			return writeCall
 		case d != nil && d.kind.networked():
 			return sendCall
+		}
+		return ""
+	}
+}
+
+// storeClassifierOf returns the classifier of a system call that passes the stores in mappings on to their files, or
+// nil for any other call.
+func storeClassifierOf(name string) classifier {
+	var covers func(p *Process, r *request, m mapping) bool
+	switch name {
+	case "sync", "syncfs":
+		covers = func(*Process, *request, mapping) bool { return true }
+	case "fsync", "fdatasync":
+		covers = func(p *Process, r *request, m mapping) bool {
+			d := p.usable(r.int(0))
+			return d != nil && d.inode == m.inode
+		}
+	case "msync", "munmap", "mremap":
+		covers = func(p *Process, r *request, m mapping) bool {
+			begin, end, _ := p.pagesOf(r) // the range is empty after an error
+			return m.part(begin, end).size > 0
+		}
+	default:
+		return nil
+	}
+	return func(p *Process, r *request) string {
+		if slices.ContainsFunc(p.mappings, func(m mapping) bool { return m.changesFile() && covers(p, r, m) }) {
+			return writeCall
 		}
 		return ""
 	}

@@ -32,9 +32,7 @@ func (p *Process) print(stream int32, text []byte) {
 // Flush emits any unterminated output lines, and passes the changes in shared mappings to their files. Call it before
 // the process ends.
 func (p *Process) Flush() {
-	for _, m := range p.mappings {
-		p.writeMapping(m)
-	}
+	p.WriteBack()
 	p.flushStream(stdout)
 	p.flushStream(stderr)
 }

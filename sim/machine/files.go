@@ -73,9 +73,6 @@ func (p *Process) writeFile(d *descriptor, piece []byte, offset *int64, atEnd bo
 	}
 	p.updateMappings(d.inode, *offset-int64(n), piece[:n])
 	p.kernel.note(trace.Record{Kind: trace.Write, Number: int64(d.inode), Size: int64(n), Content: piece[:n]})
-	if d.flags&(flagSync|flagDsync) != 0 {
-		return n, p.synced(d, p.kernel.Disk.SyncRange(d.inode, *offset-int64(n), int64(n)))
-	}
 	return n, ok
 }
 
@@ -85,25 +82,6 @@ func (p *Process) truncate(inode disk.Inode, size int64) errno {
 	err := p.kernel.Disk.Truncate(inode, size, p.wall())
 	if err == disk.OK {
 		p.truncateMappings(inode, size)
-	}
-	return errno(err)
-}
-
-// pendingSync is a sync in progress. The goroutine that called it sleeps meanwhile.
-type pendingSync struct {
-	inode disk.Inode
-	id    disk.SyncID
-}
-
-// synced traces a sync that ended with err, and returns its result for the descriptor.
-func (p *Process) synced(d *descriptor, err disk.Errno) errno {
-	p.kernel.note(trace.Record{Kind: trace.Sync, Number: int64(d.inode)})
-	reported := d.failures
-	if err != disk.EBADF {
-		d.failures = p.kernel.Disk.SyncFailures(d.inode)
-		if d.failures != reported {
-			err = disk.EIO // another descriptor's sync has failed meanwhile
-		}
 	}
 	return errno(err)
 }

@@ -24,6 +24,9 @@ type request struct {
 
 	next   int64 // what the program must do before it resumes the call; 0 if the call has finished
 	amount int64
+
+	flags uint16      // those that the call adds to its descriptor's
+	sync  pendingSync // what the call has ordered to be durable before it returns
 }
 
 // The layout of a request in the program's memory: the call's number, its arguments, state and amount.

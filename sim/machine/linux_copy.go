@@ -33,15 +33,15 @@ func linuxCopyRange(p *Process, r *request) (int64, errno) {
 		reading, writing := source+done, target+done
 		n, err := p.readEntryAt(from, buffer[:min(length-done, copyPiece)], &reading)
 		if err == ok {
-			n, err = p.writeEntryAt(r, to, &writing, buffer[:n])
+			n, err = p.writeEntryAt(r, r.int(2), &writing, buffer[:n])
 		}
-		if done == 0 && (err != ok || r.next != 0) {
+		if done == 0 && err != ok {
 			return 0, err
 		}
 		if err != ok || n == 0 {
 			break
 		}
-		done, r.state = done+n, 1 // with O_SYNC, it sleeps only before the first piece
+		done += n
 	}
 	p.setOffsetAt(r.at(1), from, source+done)
 	p.setOffsetAt(r.at(3), to, target+done)

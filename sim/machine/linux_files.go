@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"fmt"
 	"math"
 
 	"muster/sim/disk"
@@ -27,11 +28,11 @@ func defineFileCalls(t linuxTable) {
 		return p.readEntryAt(d, p.bytes(r.at(1), r.at(2)), &offset)
 	}
 	t["pwrite64"] = func(p *Process, r *request) (int64, errno) {
-		d, offset, err := p.positioned(r.int(0), r.at(3))
+		_, offset, err := p.positioned(r.int(0), r.at(3))
 		if err != ok {
 			return 0, err
 		}
-		return p.writeEntryAt(r, d, &offset, p.bytes(r.at(1), r.at(2)))
+		return p.writeEntryAt(r, r.int(0), &offset, p.bytes(r.at(1), r.at(2)))
 	}
 	t["preadv"], t["pwritev"] = linuxReadPiecesAt, linuxWritePiecesAt
 	t["preadv2"], t["pwritev2"] = withTransferFlags(t["readv"], t["preadv"]), withTransferFlags(t["writev"],
@@ -96,7 +97,7 @@ func (d *descriptor) refusesEmptyRead(pieces [][]byte) bool {
 }
 
 func linuxWritePiecesAt(p *Process, r *request) (int64, errno) {
-	d, offset, err := p.positioned(r.int(0), r.at(3))
+	_, offset, err := p.positioned(r.int(0), r.at(3))
 	if err != ok {
 		return 0, err
 	}
@@ -104,15 +105,23 @@ func linuxWritePiecesAt(p *Process, r *request) (int64, errno) {
 	if err != ok {
 		return 0, err
 	}
-	return p.writeEntryAt(r, d, &offset, pieces...)
+	return p.writeEntryAt(r, r.int(0), &offset, pieces...)
 }
 
 // withTransferFlags returns preadv2 or pwritev2, for which an offset of -1 means the descriptor's own.
 func withTransferFlags(atOwnOffset, atOffset linuxCall) linuxCall {
+	const highPriority, dataSync, fileSync, appends = 0x1, 0x2, 0x4, 0x10
 	return func(p *Process, r *request) (int64, errno) {
-		switch {
-		case r.int(5) != 0:
-			return p.unimplemented(r, "preadv2 or pwritev2 with flags", enotsup)
+		flags := r.int(5)
+		if flags&(dataSync|fileSync) != 0 {
+			r.flags |= flagSync
+		}
+		if flags&appends != 0 {
+			r.flags |= flagAppend
+		}
+		switch others := flags &^ (highPriority | dataSync | fileSync | appends); {
+		case others != 0:
+			return p.unimplemented(r, fmt.Sprintf("preadv2 or pwritev2 with flags %#x", others), enotsup)
 		case int64(r.at(3)) == -1:
 			return atOwnOffset(p, r)
 		}
@@ -165,20 +174,18 @@ func (p *Process) readEntryAt(d *descriptor, into []byte, offset *int64) (int64,
 	return int64(n), err
 }
 
-// writeEntryAt writes at *offset, and moves *offset past the bytes written. With O_SYNC it first sleeps for the time of
-// a sync.
-func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces ...[]byte) (int64, errno) {
+// writeEntryAt writes at *offset, and moves *offset past the bytes written. With O_SYNC it orders a sync of them.
+// The descriptor must be open.
+func (p *Process) writeEntryAt(r *request, fd int32, offset *int64, pieces ...[]byte) (int64, errno) {
+	d := p.get(fd)
 	switch {
 	case !d.writable:
 		return 0, ebadf
 	case d.kind == virtual:
 		return p.writeVirtual(d, pieces)
-	case d.flags&(flagSync|flagDsync) != 0 && r.state == 0:
-		if takes := p.kernel.Disk.SyncTime(); takes > 0 {
-			return r.sleep(takes, 1)
-		}
 	}
-	atEnd := d.flags&flagAppend != 0
+	flags := d.flags | r.flags
+	atEnd := flags&flagAppend != 0
 	start := *offset
 	if atEnd {
 		start = p.sizeOf(d.inode)
@@ -202,13 +209,16 @@ func (p *Process) writeEntryAt(r *request, d *descriptor, offset *int64, pieces 
 			return 0, efbig
 		}
 		n, err := p.writeFile(d, piece[:min(uint64(len(piece)), room)], offset, atEnd)
-		if err != ok && (n > 0 || total == 0) { // with n > 0, the sync has failed
+		if err != ok && total == 0 {
 			return 0, err
 		}
 		total += int64(n)
 		if n < len(piece) {
 			break
 		}
+	}
+	if flags&(flagSync|flagDsync) != 0 && total > 0 {
+		r.sync.add(fd, d.inode, start, total)
 	}
 	p.files.transferred.writes++
 	p.files.transferred.written += total

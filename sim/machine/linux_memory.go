@@ -1,9 +1,6 @@
 package machine
 
-import (
-	"fmt"
-	"slices"
-)
+import "fmt"
 
 // The flags of the calls in this file.
 const (
@@ -161,9 +158,7 @@ func (p *Process) addMapping(r *request, m mapping) (int64, errno) {
 // unmap removes a range from the mappings that overlap it.
 func (p *Process) unmap(begin, end uint64) {
 	removed := p.mapped(begin, end)
-	for _, m := range removed {
-		p.writeMapping(m)
-	}
+	p.writeMappings(removed)
 	var left []mapping
 	for _, m := range p.mappings {
 		if m.part(begin, end).size == 0 {
@@ -222,7 +217,7 @@ func linuxRemap(p *Process, r *request) (int64, errno) {
 	return at, ok
 }
 
-// linuxSyncMapping makes durable what shared mappings hold at the call, when the disk's sync time has passed.
+// linuxSyncMapping orders a sync of the files that a range of the memory shares.
 func linuxSyncMapping(p *Process, r *request) (int64, errno) {
 	begin, end, err := p.pagesOf(r)
 	flags := r.int(2)
@@ -233,24 +228,13 @@ func linuxSyncMapping(p *Process, r *request) (int64, errno) {
 	if len(parts) == 0 && begin < end {
 		return 0, enomem
 	}
-	parts = slices.DeleteFunc(parts, func(m mapping) bool { return !m.shared || m.inode == 0 })
-	if flags&msyncSync == 0 || len(parts) == 0 {
-		return 0, ok // MS_ASYNC does nothing on Linux
+	if err = p.writeMappings(parts); flags&msyncSync == 0 {
+		return 0, ok // MS_ASYNC makes nothing durable on Linux
 	}
-	if r.state == 0 { // the call is new, and not resumed after the sleep below
-		for _, m := range parts {
-			if p.writeMapping(m) != ok {
-				return 0, eio
-			}
-		}
-		if takes := p.kernel.Disk.SyncTime(); takes > 0 {
-			return r.sleep(takes, 1)
-		}
-	}
+	r.sync.err = err
 	for _, m := range parts {
-		d := &descriptor{inode: m.inode, failures: p.kernel.Disk.SyncFailures(m.inode)}
-		if err := p.synced(d, p.kernel.Disk.SyncRange(m.inode, m.offset, int64(m.size))); err != ok {
-			return 0, err
+		if m.shared && m.inode != 0 {
+			r.sync.add(noDescriptor, m.inode, m.offset, int64(m.size))
 		}
 	}
 	return 0, ok

@@ -51,7 +51,7 @@ func (p *Process) relay(r *request, from, to relayEnd, size uint64, needed kind,
 		return 0, err
 	case out.kind.isEntry():
 		offset := p.offsetAt(to.offset, out)
-		n, err = p.writeEntryAt(r, out, &offset, buffer[:n])
+		n, err = p.writeEntryAt(r, to.fd, &offset, buffer[:n])
 		p.setOffsetAt(to.offset, out, offset)
 	default:
 		e := out.envelope(0)

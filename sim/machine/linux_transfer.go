@@ -166,7 +166,7 @@ func (p *Process) readPieces(r *request, d *descriptor, pieces [][]byte) (int64,
 
 func (p *Process) writePieces(r *request, d *descriptor, pieces [][]byte) (int64, errno) {
 	if d.kind.isEntry() {
-		return p.writeEntryAt(r, d, &d.offset, pieces...)
+		return p.writeEntryAt(r, r.int(0), &d.offset, pieces...)
 	}
 	e := d.envelope(0)
 	return p.sendAll(r, d, pieces, &e)

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -32,6 +33,9 @@ type mapping struct {
 }
 
 func (m mapping) end() uint64 { return m.at + m.size }
+
+// changesFile reports whether stores into the mapping reach a file.
+func (m mapping) changesFile() bool { return m.shared && m.writable && m.inode != 0 }
 
 // part returns the part of a mapping within a range of addresses. Its size is 0 if there is none.
 func (m mapping) part(begin, end uint64) mapping {
@@ -115,17 +119,29 @@ func (p *Process) fill(m mapping) {
 
 // writeBack copies what the program has stored in its shared mappings of a file to the file. Call it before the file's
 // content is read, truncated or synced. A page that cannot be written is tried again the next time.
-func (p *Process) writeBack(inode disk.Inode) {
+func (p *Process) writeBack(inode disk.Inode) (err errno) {
 	for _, m := range p.mappings {
 		if m.inode == inode {
-			p.writeMapping(m)
+			err = cmp.Or(err, p.writeMapping(m))
 		}
 	}
+	return err
 }
 
-// writeMapping writes the changed pages of a shared mapping to its file. It stops at the first error.
+// WriteBack copies what the program has stored in all its shared mappings to their files.
+func (p *Process) WriteBack() { p.writeMappings(p.mappings) }
+
+// writeMappings calls writeMapping for each mapping, and returns the first error.
+func (p *Process) writeMappings(all []mapping) (err errno) {
+	for _, m := range all {
+		err = cmp.Or(err, p.writeMapping(m))
+	}
+	return err
+}
+
+// writeMapping writes the changed pages of a shared mapping to its file. It stops if the disk is full.
 func (p *Process) writeMapping(m mapping) errno {
-	if !m.shared || !m.writable || m.inode == 0 {
+	if !m.changesFile() {
 		return ok
 	}
 	stat, _ := p.kernel.Disk.Stat(m.inode) // the mapping keeps it open
@@ -135,7 +151,7 @@ func (p *Process) writeMapping(m mapping) errno {
 	memory := p.bytes(m.at, min(m.size, uint64(stat.Size-m.offset)))
 	for _, at := range p.changedPages(m, memory) {
 		page, offset := memory[at:min(at+guestPage, len(memory))], m.offset+int64(at)
-		if _, err := p.kernel.Disk.WriteAt(m.inode, page, offset, p.wall()); err != disk.OK {
+		if err := p.kernel.Disk.Store(m.inode, page, offset, p.wall()); err != disk.OK {
 			return errno(err)
 		}
 		p.updateMappings(m.inode, offset, page)

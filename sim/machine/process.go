@@ -96,7 +96,7 @@ type tables struct {
 	objects     objects
 	mappings    []mapping
 	regions     []region
-	syncs       []pendingSync // oldest first
+	syncs       []pendingSync // those whose calls sleep, by their states
 	partial     [AssertionsStream + 1][]byte
 	signals     uint64 // to be delivered, a bit each
 	words       uint64 // where machineWords are in the program's memory; 0: not known yet

@@ -25,6 +25,7 @@ func (s *Stage) Sites(nodes int) (sites []scenarios.Site) {
 	for number := 1; number <= nodes; number++ {
 		for _, reached := range s.CallSites(scenarios.NodeName(number)) {
 			site := scenarios.Site{Node: number, Call: reached.String(), Times: reached.Times}
+			site.TearableTimes = reached.TearableTimes
 			for _, frame := range s.programs.registry.Stack(reached.CallSite) {
 				site.Stack = append(site.Stack, scenarios.Frame(frame))
 			}

@@ -216,15 +216,15 @@ func (s *Stage) crashWriting(now *injected, m *sim.Machine) error {
 	}
 	var old int64 // bytes that may be in a file which a server never syncs
 	if s.programs != nil && !s.programs.nodes().system.Server.Is(system.AnyNode) {
-		old = m.Disk().Tearable()
+		old = m.Tearable()
 	}
-	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Disk().Tearable() <= old; {
-		old = m.Disk().Tearable()
+	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Tearable() <= old; {
+		old = m.Tearable()
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err
 		}
 		s.reportExits() // the next step may end the fault that excuses the exits
 	}
-	now.hits += int(m.Disk().Tearable())
+	now.hits += int(m.Tearable())
 	return errors.Join(m.CrashWith(disk.BreakTail), m.SetDiskFaults(before))
 }

@@ -1,4 +1,5 @@
-// Mapper does what its arguments say, in order, with a file that it has mapped for writing.
+// Mapper does what its arguments say, in order, with a file that it has mapped for writing. With "record=STEPS" it
+// writes to another file instead; see record.go.
 package main
 
 import (
@@ -17,6 +18,10 @@ import (
 const size, second = 1 << 30, 1 << 29
 
 func main() {
+	if steps, found := strings.CutPrefix(os.Args[1], "record="); found {
+		fmt.Println(record(strings.Split(steps, ",")))
+		time.Sleep(time.Hour)
+	}
 	f := must(os.OpenFile("/mapped", os.O_RDWR|os.O_CREATE, 0o644))
 	must(0, f.Truncate(size))
 	must(0, f.Sync())
