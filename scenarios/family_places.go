@@ -83,7 +83,7 @@ func diskSurvey(of string, plan ...Step) Trial {
 	return Trial{Scenario: s}
 }
 
-// latestCalls returns each site that changes a disk by its name, with only the latest of its times that a trial can hit.
+// latestCalls returns the sites that change a disk by their names, each with the latest time that a trial can hit.
 func (s Scenario) latestCalls(sites []Site, timesOf func(Site) []time.Duration) map[string]Site {
 	latest := map[string]Site{}
 	for _, site := range sites {

@@ -111,6 +111,7 @@ func (m *Machine) Program() Program { return m.program }
 func (m *Machine) Exit() Exit { return m.exit }
 
 // Disk returns the machine's disk. A program that watches files learns of changes to them when the world next runs.
+// Its mappings do not, so replace a mapped file with WriteFile.
 func (m *Machine) Disk() *disk.Disk { return m.disk }
 
 // Calls returns the means to list the sites of the machine's system calls, and to aim faults at them. Neither changes

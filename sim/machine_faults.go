@@ -160,7 +160,13 @@ func (m *Machine) RotDisk(bits int, prefix string) ([]disk.Damage, error) {
 	if err != nil {
 		return nil, m.fail("flip bits on the disk of", err)
 	}
-	hits := m.disk.Rot(bits, prefix)
+	var hits []disk.Damage
+	rot := func() { hits = m.disk.Rot(bits, prefix) }
+	if m.process != nil {
+		m.process.ChangeFiles(rot)
+	} else {
+		rot()
+	}
 	for _, hit := range hits {
 		m.world.record(trace.Record{Kind: trace.DiskRot, Machine: m.name, Text: hit.String()})
 	}

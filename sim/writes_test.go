@@ -167,3 +167,13 @@ func TestASyncOfAMappingReportsWhatItCannotStore(t *testing.T) {
 		require.Equal(t, "whole", r.left(disk.LoseTail), "%s: a store involves no disk", way)
 	}
 }
+
+func TestAMappingDoesNotUndoBitRot(t *testing.T) {
+	r := newRecorder(t, "mmap,MS_SYNC")
+	r.write(disk.Faults{})
+	damage, err := r.RotDisk(1, "/record")
+	require.NoError(t, err)
+	require.NoError(t, r.Kill())
+	content, _ := r.Disk().ReadFile("/record")
+	require.NotEqual(t, byte('r'), content[damage[0].Offset])
+}

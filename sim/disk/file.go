@@ -30,7 +30,8 @@ type file struct {
 	// lost holds, by index, the blocks that a failed sync did not write and that are unchanged since. It may be nil and
 	// is never modified in place.
 	lost []*block
-	// cuts counts the truncations below syncedSize, and syncedCuts those that are durable. The last one left cutTo bytes.
+	// cuts counts the truncations below syncedSize, and syncedCuts those that are durable. cutTo is the size
+	// that the last one left.
 	cuts, syncedCuts uint64
 	cutTo            int64
 

@@ -13,8 +13,8 @@ import (
 // A mapping of a file is a copy in the program's memory. Writes to the file are copied into its shared mappings at
 // once. Stores cannot be observed, so they are found by comparison, whenever the file's content is needed.
 //
-// So a store reaches other mappings and inotify only when the file is next read, synced or mapped. Mappings do not see
-// what a test writes from outside, and a writable one undoes it. A private mapping does not see later writes.
+// So a store reaches other mappings and inotify only when the file is next read, synced or mapped. A private mapping
+// does not see later writes.
 
 // guestPage is the size of a page, as the program knows it.
 const guestPage = 4 << 10
@@ -130,6 +130,18 @@ func (p *Process) writeBack(inode disk.Inode) (err errno) {
 
 // WriteBack copies what the program has stored in all its shared mappings to their files.
 func (p *Process) WriteBack() { p.writeMappings(p.mappings) }
+
+// ChangeFiles calls change, which alters the content of files but not their sizes, and shows the result in the shared
+// mappings. Otherwise a writable one would undo it.
+func (p *Process) ChangeFiles(change func()) {
+	p.WriteBack()
+	change()
+	for _, m := range p.mappings {
+		if m.shared && m.inode != 0 {
+			p.fill(m)
+		}
+	}
+}
 
 // writeMappings calls writeMapping for each mapping, and returns the first error.
 func (p *Process) writeMappings(all []mapping) (err errno) {
