@@ -26,7 +26,7 @@ repeats it.
 A test that needs what machines lack, such as another process or assembly, is skipped with that reason. The result of
 its package then says what was left out.
 
-Exit codes: 0 no test has failed; 1 a test has failed, or a package fails to build or vet; 2 every test was left out, a
+Exit codes: 0 no test has failed; 1 a test has failed, or a package fails to build or vet; 2 no test has run, a
 --delay did not occur, or the command could not run or was interrupted.`,
 		Example: `  muster test ./...                                  # all tests, with four seeds
   muster test --preempt ./...                        # look for races

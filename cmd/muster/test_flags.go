@@ -211,6 +211,7 @@ func completeTest(command *cobra.Command, c *test.Command) error {
 	c.HideEnv()
 	c.Typed = repeatedFlags(command, c)
 	c.List, c.Timeout = value("list") != "", cmp.Or(c.Timeout, 24*time.Hour)
+	c.OnlyBuilds = value("count") == "0"
 	c.FullPath = c.FullPath && value("trimpath") != "true"
 	addOwnFlags(command, c)
 	return nil

@@ -89,6 +89,9 @@ func TestTestPrintsWhatGoTestPrints(t *testing.T) {
 			want, wantCode := inShop(t, "go test -vet=off -count=1 "+arguments)
 			got, code := inShop(t, "muster test -vet=off -count=1 "+arguments)
 			assert.Equal(t, varying.ReplaceAllString(want, ""), varying.ReplaceAllString(got, ""))
+			if strings.Contains(want, "[no tests to run]") {
+				wantCode = exit.Failed
+			}
 			assert.Equal(t, wantCode, code)
 		})
 	}

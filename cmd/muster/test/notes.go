@@ -30,17 +30,12 @@ type tally struct {
 	tests, runs int
 	level       time.Duration
 	causes      map[cause]int
-	// skippedPackages counts the packages whose tests machines cannot build or start.
-	skippedPackages int
 	// missedDelays counts the delays of --delay that were not tried.
 	missedDelays int
 }
 
-// hasOnlyOmissions reports whether there were tests to run, and all were left out.
-func (t tally) hasOnlyOmissions() bool {
-	omitted := t.causes[unsupported] + t.causes[excluded]
-	return omitted == t.tests && omitted+t.skippedPackages > 0
-}
+// hasRunTests reports whether there was a test that was not left out.
+func (t tally) hasRunTests() bool { return t.tests > t.causes[unsupported]+t.causes[excluded] }
 
 // String returns the command's last line, without its number of seeds.
 func (t tally) String() string {

@@ -79,7 +79,6 @@ func (r *packageRun) run(ctx context.Context) (passed bool, _ error) {
 // skip reports a package that has no binary, with the tests that go test would run.
 func (r *packageRun) skip(why string) {
 	r.reportExcluded(r.testsIn(r.pack.tests()))
-	r.tally.skippedPackages++
 	r.out.skipped(why)
 }
 
@@ -219,7 +218,6 @@ func (r *packageRun) conclude(results *Results, took time.Duration) error {
 		_, lacked = results.Main.SkippedFor()
 	}
 	if lacked != "" {
-		r.tally.skippedPackages++
 		r.out.skipped(needs(lacked))
 		return nil
 	}

@@ -37,8 +37,8 @@ type Command struct {
 	Timeout       time.Duration
 	Verbose, JSON bool
 	FullPath      bool
-	// List is true if Flags make the binaries list their tests.
-	List bool
+	// List is true if Flags make the binaries list their tests, and OnlyBuilds if they have -count=0.
+	List, OnlyBuilds bool
 	// Preempt searches each passing test. Runs, For and MaxDelay are those of Search.
 	Preempt       bool
 	Runs          int
@@ -94,8 +94,8 @@ func (c *Command) Run(ctx context.Context) error {
 	case c.tally.missedDelays > 0:
 		return exit.Failedf("undecided: the tests passed without %s of --delay; search again with --preempt",
 			words.Counted(c.tally.missedDelays, "delay"))
-	case c.tally.hasOnlyOmissions() && !c.List:
-		return exit.Failedf("undecided: no test ran to its end on a simulated machine; run them with go test")
+	case !c.tally.hasRunTests() && !c.List && !c.OnlyBuilds:
+		return exit.Failedf("undecided: no test has run on a simulated machine; none was selected, or all were left out")
 	}
 	return nil
 }
