@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -38,7 +39,12 @@ func (s step) divides() bool {
 	return cuts || s.stops()
 }
 
-func (s step) inForceAt(t time.Duration) bool { return s.during.From <= t && t < s.during.To }
+// resembles reports whether two steps divide the nodes in the same way.
+func (s step) resembles(other step) bool {
+	sameManner := s.Kind == other.Kind && s.isInstant == other.isInstant && s.Partial() == other.Partial()
+	return sameManner && slices.Equal(s.Machines, other.Machines) &&
+		slices.EqualFunc(s.Sides, other.Sides, slices.Equal) && maps.EqualFunc(s.Links, other.Links, slices.Equal)
+}
 
 // stepsOf returns the steps in order. An instant one counts until the next, but at most for Bounds.Converge. The caller
 // must not change the result.
@@ -72,7 +78,7 @@ func stepsOf(in history.Input) []step {
 // node serves again.
 func endOfStep(s run.Injection, atItsEnd []run.Injection) time.Duration {
 	for _, remedy := range atItsEnd {
-		if remedy.Ends() && remedy.Began > s.At {
+		if remedy.Ends() && !remedy.Kind.IsOperation() && remedy.Began > s.At {
 			return remedy.Began
 		}
 	}
@@ -83,24 +89,22 @@ func endOfStep(s run.Injection, atItsEnd []run.Injection) time.Duration {
 // began in it are over, or until the sides change.
 func periodsOf(steps []step) (all []facts.Span) {
 	var changes []time.Duration
+	var spans, divided []facts.Span
 	for _, s := range steps {
+		spans = append(spans, s.during)
 		if s.divides() {
 			changes = append(changes, s.during.From, s.during.To)
+			divided = append(divided, s.during)
 		}
 	}
 	slices.Sort(changes)
-	var spans []facts.Span
-	for _, s := range steps {
-		spans = append(spans, s.during)
-		if !s.divides() {
-			continue
-		}
-		first, _ := slices.BinarySearch(changes, s.during.From)
+	for _, period := range facts.Joined(divided) {
+		first, _ := slices.BinarySearch(changes, period.From)
 		for _, change := range changes[first:] {
-			if !s.inForceAt(change) {
+			if change >= period.To {
 				break
 			}
-			spans = append(spans, facts.Span{From: change, To: s.during.To})
+			spans = append(spans, facts.Span{From: change, To: period.To})
 		}
 	}
 	slices.SortStableFunc(spans, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })

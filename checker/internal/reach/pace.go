@@ -83,11 +83,19 @@ func (t *slowdownTree) each(matters func(*slowdownTree) bool, visit func(*slowdo
 // greatest returns the greatest effect of any slowdown, and at least result. effect gets the result so far. It must not
 // be smaller for a longer and slower slowdown.
 func greatest[T cmp.Ordered](t *slowdownTree, result T, effect func(s *slowdown, result T) T) T {
-	if t != nil {
-		t.each(func(s *slowdownTree) bool { return effect(&s.slowdown, result) > result },
-			func(s *slowdown) { result = effect(s, result) })
+	if t == nil {
+		return result
 	}
-	return result
+	bound := effect(&t.slowdown, result)
+	if bound <= result || t.left == nil {
+		return max(result, bound)
+	}
+	// The more promising half comes first, so that it may rule out the other.
+	first, second := t.right, t.left
+	if effect(&second.slowdown, result) > effect(&first.slowdown, result) {
+		first, second = second, first
+	}
+	return greatest(second, greatest(first, result, effect), effect)
 }
 
 const (
@@ -223,12 +231,19 @@ func (p *Pace) Latest(from, limit time.Duration) time.Duration {
 	if from >= facts.Never/2 {
 		return facts.Never
 	}
-	return greatest(p.tree, from+limit, func(s *slowdown, end time.Duration) time.Duration {
+	extend := func(s *slowdown, end time.Duration) time.Duration {
 		if s.From > end {
 			return end
 		}
 		return min(from+s.maxDuration(limit, p.trips), s.To+max(limit, p.recovery))
-	})
+	}
+	for end := from + limit; ; { // a later end may meet further slowdowns
+		later := greatest(p.tree, end, extend)
+		if later == end {
+			return end
+		}
+		end = later
+	}
 }
 
 // Earliest returns when a limit must have begun so that it has ended at a moment.
