@@ -49,7 +49,7 @@ var measuredSystems = []measuredSystem{
 	{name: "muster over gRPC", flags: "--protocol grpc", notMeasurable: "live_unhealthy"},
 	// It shows all instances of a service as healthy if none is. With rare signs of life, they take turns.
 	{name: "muster as Nacos 1", flags: "--profile nacos1", notMeasurable: "listed_twice", only: "live_unhealthy",
-		onlyWith: "--vary load.heartbeat_interval=20s --vary load.operations_per_second=0"},
+		onlyWith: "--vary load.heartbeat_interval=14s --vary load.operations_per_second=0"},
 	{name: "muster as Nacos over HTTP", flags: "--as-nacos --protocol http", notMeasurable: "listed_twice"},
 	{name: "muster as Nacos over gRPC", flags: "--as-nacos --protocol grpc", notMeasurable: "live_unhealthy"},
 	{name: "consul", flags: "--registry consul"},

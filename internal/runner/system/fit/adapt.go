@@ -7,6 +7,7 @@
 package fit
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -51,6 +52,9 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	scenario, ignored, err := Configure(d, scenario, written)
 	if err != nil {
 		return scenario, nil, err
+	}
+	if err := contradiction(d, scenario, written); err != nil {
+		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
 	removed = append(removed, ignored...)
 	for _, o := range slices.Concat(scenario.Undecidable(), unusedReads(d, original, scenario.Load)) {
