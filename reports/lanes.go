@@ -101,9 +101,17 @@ func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 		return events
 	}
 	starts := []run.NodeEvent{{Name: run.EventNodeStart}}
-	for i, injection := range s.plan.Injections {
-		if stops(injection, node) && injection.Kind.NeedsBoot() {
-			starts = append(starts, run.NodeEvent{T: endOf(s.plan, i, s.timeline.Lasted), Name: run.EventNodeStart})
+	for _, step := range s.plan.Injections {
+		for _, boot := range step.WithDeferred() {
+			at := boot.At
+			if boot.Kind.Observed() && boot.Kind.NeedsBoot() { // no step ends it
+				at = cmp.Or(boot.Until, s.timeline.Lasted)
+			} else if !boot.Kind.Has(run.Boots) {
+				continue
+			}
+			if boot.Skipped == "" && slices.Contains(boot.Machines, node) {
+				starts = append(starts, run.NodeEvent{T: at, Name: run.EventNodeStart})
+			}
 		}
 	}
 	events = append(starts, events...)
@@ -156,7 +164,9 @@ func (s *shownRun) absencesOf(node string) []absence {
 		}
 		all = append(all, stopped)
 	}
-	return all
+	isPause := func(a absence) bool { return a.state == plots.Paused }
+	pauses := slices.DeleteFunc(slices.Clone(all), func(a absence) bool { return !isPause(a) })
+	return append(pauses, slices.DeleteFunc(all, isPause)...) // a node that is both is shown as down
 }
 
 // endedBy ends an open absence at the node's next start, or at end.

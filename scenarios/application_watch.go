@@ -145,7 +145,7 @@ func (w *applicationWatch) logged(event run.NodeEvent) {
 func (w *applicationWatch) eventsOf(injection Injection, at time.Duration) (events []model.Record) {
 	for _, machine := range injection.Machines {
 		switch role := w.roleOf(machine); {
-		case role == "":
+		case role == "", injection.Kind.Has(run.Resumes) && w.Processes[machine].State == processStopped:
 		case injection.Kind.Has(run.Boots) && role == run.RoleProvider:
 			events = append(events, w.event(at, machine, model.ProviderStarted))
 		case injection.Kind.Has(run.Boots):

@@ -226,6 +226,9 @@ func (s Scenario) defaultNodes() int {
 	}
 	nodes := 3
 	for _, step := range s.Plan {
+		if turn := step.Fault.Turn; turn != nil {
+			step.Fault.On = turn.Of
+		}
 		roles := slices.DeleteFunc(step.Fault.roles(), Role.isClient)
 		nodes = max(nodes, step.Fault.Kind.Fault().Nodes, len(roles))
 		for _, role := range roles {

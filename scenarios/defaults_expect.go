@@ -62,9 +62,10 @@ func (s Scenario) decidable() (properties []verdict.Property) {
 
 // becomesCalm reports whether the run goes on after the cluster has recovered from the last fault.
 func (s Scenario) becomesCalm() bool {
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
-		if _, stays := s.undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.MayCauseExit()) {
+		if _, stays := undoneAt(i); stays && (len(kind.UndoneBy) > 0 || kind.MayCauseExit()) {
 			return false
 		}
 	}
@@ -191,12 +192,13 @@ func (s Scenario) outlook() (o outlook) {
 	const longEnough = 30 * time.Second
 	nodes, lost, impaired := s.Cluster.Nodes, 0, false
 	var reducedBy time.Duration // when the first loss of a minority has lasted long enough
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
 		if len(kind.UndoneBy) == 0 && !kind.MayCauseExit() {
 			continue
 		}
-		until, stays := s.undoneAt(i)
+		until, stays := undoneAt(i)
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
 		minority := clean && !kind.MayCauseExit() && out > 0 && 2*out < nodes
 		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
@@ -219,14 +221,16 @@ func (s Scenario) outlook() (o outlook) {
 	return o
 }
 
-// undoneAt returns when the fault of the step with an index is undone. If it stays, that is the end of the run.
-func (s Scenario) undoneAt(step int) (at time.Duration, stays bool) {
-	for _, later := range s.Plan[step+1:] {
-		if later.Fault.Reverts(s.Plan[step].Fault) {
-			return later.At, false
+// undoTimes returns a function that says when the fault of the step with an index is undone. If it stays, that is the
+// end of the run.
+func (s Scenario) undoTimes() func(step int) (at time.Duration, stays bool) {
+	remedies := s.Plan.remedies()
+	return func(step int) (time.Duration, bool) {
+		if remedies[step] == len(s.Plan) {
+			return s.Lasts, true
 		}
+		return s.Plan[remedies[step]].At, false
 	}
-	return s.Lasts, true
 }
 
 // loses returns how many of the nodes a fault takes from the largest group. clean is false if the fault leaves no clear

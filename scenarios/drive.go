@@ -334,7 +334,7 @@ var ErrInjection = errors.New("injecting fault")
 
 // inject resolves a fault's roles, injects it and records the result.
 func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
-	injection, text, err := e.recorder.resolve(number, fault)
+	injection, text, err := e.recorder.resolve(number, fault, e.stepsAfter(number))
 	record := run.Injection{At: e.stage.Now(), Kind: fault.Kind, Text: text, Machines: injection.Machines}
 	var interruption error
 	switch {
@@ -344,7 +344,9 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	default:
 		e.gather(injection.Undone, true)
 		began := record.At
-		record.At, err = e.injectOnStage(ctx, injection)
+		if err = e.bootDeferred(ctx, &injection, &record); err == nil {
+			record.At, err = e.injectOnStage(ctx, injection)
+		}
 		if e.stage.Name() != StageSimulated || record.At > began && len(record.Machines) > 1 {
 			record.Began = began
 		}
@@ -363,6 +365,9 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 			record.Delay, record.Share, record.Period = injection.Delay, injection.Share, injection.Period
 			record.Port, record.UDP = injection.Port, injection.UDP
 			record.HalfOpen = injection.HalfOpen
+			if len(injection.Down) > 0 && (injection.Kind.Stops() || injection.Kind.Has(run.StartsSpares)) {
+				record.Down = injection.Down
+			}
 			if now := e.stage.Now(); e.stage.Name() != StageSimulated && record.Harms() && now > record.At {
 				record.Completed = now
 			}
@@ -382,6 +387,11 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	e.run.Options[faultOption(number)] = record.Text
 	e.plan.Injections = append(e.plan.Injections, record)
 	return interruption
+}
+
+// stepsAfter returns the steps of the plan that follow the one with a number.
+func (e *Execution) stepsAfter(number int) Plan {
+	return e.scenario.Plan[min(number, len(e.scenario.Plan)):]
 }
 
 // failedDisks returns the numbers of the disk faults that have taken effect, and are not undone yet.
@@ -416,16 +426,24 @@ func (e *Execution) undo(record *run.Injection, injection Injection) {
 	if len(undone) > 0 {
 		record.Evidence = "ended: " + strings.Join(undone, "; ")
 	}
+	if len(injection.Held) > 0 && len(record.Deferred) == 0 {
+		record.Evidence += "; another fault still holds " + strings.Join(injection.Held, ", ")
+	}
 }
 
 // gather records the stage's evidence for the numbered faults. undone says whether they are about to be undone.
 func (e *Execution) gather(numbers []int, undone bool) {
 	for _, number := range numbers {
-		record, evidenceOf := &e.plan.Injections[number-1], e.stage.Evidence
-		if record.Kind.IsOperation() {
-			evidenceOf = e.recorder.evidenceOf
+		record := &e.plan.Injections[number-1]
+		if record.Kind.IsOperation() { // see withResults
+			continue
 		}
-		evidence := evidenceOf(number)
+		evidence := e.stage.Evidence(number)
+		onlyStops := record.Kind.HasOnly(run.CutsPower | run.Kills | run.Terminates | run.Pauses)
+		if onlyStops && len(record.Down) > 0 && !evidence.HadEffect {
+			evidence.HadEffect = true
+			evidence.Text = "held " + strings.Join(record.Down, ", ") + ", which another fault had already stopped"
+		}
 		record.HadEffect, record.Evidence, record.Losses = evidence.HadEffect, evidence.Text, evidence.Losses
 		record.AllLosses = evidence.AllLosses
 		if len(evidence.Links) > 0 {

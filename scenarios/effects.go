@@ -15,8 +15,13 @@ func Refusal(kind run.Kind) error {
 }
 
 // Having returns the faults that have any of some effects.
-func Having(faults []Injection, effects run.Effects) []Injection {
-	return slices.DeleteFunc(slices.Clone(faults), func(fault Injection) bool { return !fault.Kind.Has(effects) })
+func Having(faults []Injection, effects run.Effects) (having []Injection) {
+	for i := range faults {
+		if faults[i].Kind.Has(effects) {
+			having = append(having, faults[i])
+		}
+	}
+	return having
 }
 
 // Members returns a list of the members' addresses as it is after a membership change.

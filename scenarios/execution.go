@@ -35,7 +35,9 @@ type Execution struct {
 	run        run.Run
 	// plan has a record for each step done so far. Step n is at index n-1.
 	plan run.Plan
-	// unsavedSteps counts the last of those that plan.json lacks, which was written at savedAt.
+	// late holds the lateness after each of the first steps; see latenessOf.
+	late []time.Duration
+	// unsavedSteps counts the last steps that plan.json lacks, which was written at savedAt.
 	unsavedSteps int
 	savedAt      time.Duration
 	// seen counts the program exits already checked.

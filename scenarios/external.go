@@ -44,11 +44,12 @@ func (e *Execution) runUntilOver(ctx context.Context, stage externalStage) error
 
 // wholePlan returns the content of plan.json: the steps so far, and any unplanned faults.
 func (e *Execution) wholePlan() run.Plan {
+	whole := e.plan
+	whole.Injections = withResults(whole.Injections, e.recorder.results())
 	stage, external := e.stage.(externalStage)
 	if !external {
-		return e.plan
+		return whole
 	}
-	whole := e.plan
 	whole.Injections = append(slices.Clone(whole.Injections), stage.Unplanned()...)
 	slices.SortStableFunc(whole.Injections, func(a, b run.Injection) int { return cmp.Compare(a.At, b.At) })
 	return whole

@@ -32,6 +32,8 @@ type Fault struct {
 	// Gap makes the fault hit its targets one at a time, in the order of On. It is the time from the end of each For to
 	// the next target. Only a file may set it.
 	Gap time.Duration `json:"gap_ns,omitempty"`
+	// Turn is set by [ReadFile] in the steps of a fault with a Gap whose targets only the run knows.
+	Turn *Turn `json:"turn,omitempty"`
 	// ID names the fault for a later step. Undoes limits a step such as a heal to the fault with that ID.
 	ID     string `json:"id,omitempty"`
 	Undoes string `json:"undoes,omitempty"`
@@ -146,6 +148,7 @@ func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) 
 		}
 	}
 	add("roles", f.validateSides())
+	add("turn", f.validateTurn(nodes+spares))
 	return wrong
 }
 

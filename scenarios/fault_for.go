@@ -25,12 +25,37 @@ func (f Fault) Reverts(earlier Fault) bool {
 }
 
 // reverts reports whether one injection undoes an earlier one, on the machines that both have.
-func (s Injection) reverts(earlier Injection) bool {
+func (s *Injection) reverts(earlier *Injection) bool {
 	return reverts(s.Kind, s.Undoes, earlier.Kind, earlier.ID)
 }
 
 func reverts(remedy run.Kind, undoes string, fault run.Kind, id string) bool {
 	return (undoes == "" || undoes == id) && slices.Contains(fault.Fault().UndoneBy, remedy)
+}
+
+// remedies returns for each step the index of the first one that reverts it, or the length of the plan.
+func (p Plan) remedies() []int {
+	type remedy struct {
+		kind   run.Kind
+		undoes string
+	}
+	next := map[remedy]int{}
+	all := make([]int, len(p))
+	for i := len(p) - 1; i >= 0; i-- {
+		fault := &p[i].Fault
+		all[i] = len(p)
+		for _, kind := range fault.Kind.Fault().UndoneBy {
+			for _, undoes := range []string{"", fault.ID} {
+				if at, found := next[remedy{kind, undoes}]; found {
+					all[i] = min(all[i], at)
+				}
+			}
+		}
+		if fault.Kind.Ends() {
+			next[remedy{fault.Kind, fault.Undoes}] = i
+		}
+	}
+	return all
 }
 
 // WrittenPlan returns the plan as the scenario's file has it, with each Fault.For instead of its step. The paths of
@@ -87,6 +112,8 @@ func (p Plan) expanded() (plan Plan) {
 	}
 	// open counts the faults that may be in force, by the kind that undoes them. Only their own ends count as such.
 	open := map[run.Kind]int{}
+	// pauses counts the pauses among them. A plain restart may end those too.
+	pauses := 0
 	// held counts the steps such as take-offline that are in force, by target.
 	held := map[Role]int{}
 	position := make([]int, len(p))
@@ -97,6 +124,9 @@ func (p Plan) expanded() (plan Plan) {
 		switch {
 		case !m.isEnd:
 			open[remedy.Fault.Kind]++
+			if kind.Has(run.Pauses) {
+				pauses++
+			}
 			if f := kind.Fault(); f.MayCauseExit() && !f.Stops() { // the node may exit, which a restart undoes
 				open[run.KindRestart]++
 			}
@@ -123,7 +153,11 @@ func (p Plan) expanded() (plan Plan) {
 			remedy.Fault.On = Side(Victims)
 		}
 		open[remedy.Fault.Kind]--
-		if fault := &plan[position[m.step]].Fault; kind.Lasts() && (open[remedy.Fault.Kind] > 0 || step.Within > 0) {
+		mayUndoMore := open[remedy.Fault.Kind] > 0 || kind.NeedsBoot() && pauses > 0
+		if kind.Has(run.Pauses) {
+			pauses--
+		}
+		if fault := &plan[position[m.step]].Fault; kind.Lasts() && (mayUndoMore || step.Within > 0) {
 			for id := fmt.Sprintf("%s-%d", kind, m.step+1); fault.ID == ""; id += "x" {
 				if !taken[id] {
 					fault.ID = id
@@ -202,19 +236,22 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 func (e *Execution) lateness() time.Duration { return e.latenessOf(len(e.plan.Injections)) }
 
 // latenessOf is lateness for a number of first steps.
-func (e *Execution) latenessOf(steps int) (late time.Duration) {
-	for i, record := range e.plan.Injections[:steps] {
-		step := e.scenario.Plan[i]
-		if !step.Postpones || record.Skipped != "" {
-			continue
+func (e *Execution) latenessOf(steps int) time.Duration {
+	for i := len(e.late); i < steps; i++ {
+		late := e.latenessOf(i)
+		if step, record := e.scenario.Plan[i], e.plan.Injections[i]; step.Postpones && record.Skipped == "" {
+			planned := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
+			if step.AfterWrite {
+				planned += e.delayOf(i, step.Within, late)
+			}
+			late = max(late, record.At-planned)
 		}
-		planned := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
-		if step.AfterWrite {
-			planned += e.delayOf(i, step.Within, late)
-		}
-		late = max(late, record.At-planned)
+		e.late = append(e.late, late)
 	}
-	return late
+	if steps == 0 {
+		return 0
+	}
+	return e.late[steps-1]
 }
 
 // runLateSteps injects the steps that Step.Postpones has moved beyond the end of the run, and then gives the nodes the

@@ -205,16 +205,31 @@ func TestForUndoesOnlyItsFault(t *testing.T) {
 			require.Empty(t, fault.Skipped, text)
 			require.Equal(t, lengths[i], max(fault.Until-fault.At, 0), "step %d of\n%s", i+1, text)
 		}
-		stops := map[string]int{}
-		for _, injection := range stage.injections {
-			switch {
-			case injection.Kind == run.KindKill, injection.Kind == run.KindCrash:
-				stops[injection.Machines[0]]++
-			case injection.Kind == run.KindRestart:
-				require.Len(t, injection.Undone, 1, text)
-				node := steps[injection.Undone[0]-1].Machines[0]
-				stops[node]--
-				require.Equal(t, stops[node] == 0, slices.Equal(injection.Machines, []string{node}), text)
+		// holds counts the faults that stop or pause a node. Its boot may come just before the end of the last one.
+		holds, isDown := map[string]int{}, map[string]bool{}
+		for i, injection := range stage.injections {
+			for _, number := range injection.Undone {
+				if fault := steps[number-1]; fault.Kind.Stops() {
+					holds[fault.Machines[0]]--
+				}
+			}
+			for _, node := range injection.Machines {
+				if injection.Kind.Stops() {
+					holds[node]++
+				}
+				if injection.Kind.Has(run.Boots) {
+					require.True(t, isDown[node], text)
+				}
+				isDown[node] = injection.Kind.NeedsBoot() || isDown[node] && !injection.Kind.Has(run.Boots)
+				if injection.Kind.Has(run.Boots) && injection.Number != ownStep {
+					require.Zero(t, holds[node], text)
+				} else if injection.Kind.Has(run.Boots) {
+					require.Equal(t, 1, holds[node], text)
+					require.Equal(t, run.KindResume, stage.injections[i+1].Kind, text)
+				}
+			}
+			for node, down := range isDown {
+				require.False(t, down && holds[node] == 0, text)
 			}
 		}
 	}
@@ -226,7 +241,7 @@ func TestFollowers(t *testing.T) {
 		{planOf("15s partition, sides: [[leader], [followers]]"), "n2 (leader) | n1, n3, n4, n5"},
 		{planOf("15s partition, sides: [[others], [followers]]"), "n2 | n1, n3, n4, n5"},
 		{planOf("15s partition, sides: [[followers], [leader, n1]]"), "n3, n4, n5 | n2 (leader), n1"},
-		{planOf("12s kill, on: [n1]", "15s kill, on: [followers]"), "kill n3, n4, n5"},
+		{planOf("12s kill, on: [n1]", "15s kill, on: [followers]"), "kill n1, n3, n4, n5"},
 		{planOf("15s kill, on: [all]", "20s restart, on: [followers]"), "restart n1, n3, n4, n5"},
 	} {
 		_, steps := played(t, filled(t, five+c.plan), 1, leads(time.Second, "n2", 1))

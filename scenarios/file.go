@@ -144,7 +144,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 		}
 		wrong := s.writtenProblems(given)
 		if len(wrong) == 0 && err == nil {
-			wrong = append(s.sizeProblems(), s.idleUndo()...)
+			wrong = slices.Concat(s.sizeProblems(), s.idleUndo(), s.lateTimes(given))
 		}
 		for _, p := range wrong {
 			if !refused(p.cause()) {
@@ -227,6 +227,9 @@ func (s Scenario) writtenProblems(given func(field string) bool) []problem {
 	s.Plan = written.withoutFor()
 	wrong := slices.Concat(s.problems(), written.forProblems(s.Lasts, hasFor))
 	for i, step := range written {
+		if err := step.Fault.validateAddresses(); err != nil {
+			wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault", i), fmt.Errorf("step %d: %w", i+1, err)})
+		}
 		for _, key := range step.Fault.idleKeys() {
 			// Stored files may have such a key, so only a step in a newer form can be refused.
 			if hasFor(i) || given(fmt.Sprintf("plan[%d].%s", i, key)) {

@@ -29,7 +29,7 @@ func NewInjector(stage Stage, seed uint64) *Injector {
 func (in *Injector) Inject(ctx context.Context, fault Fault, nodes, clients []string) (run.Injection, error) {
 	e, c := &in.execution, in.execution.recorder.roster
 	c.nodes, c.workloads, c.named = nodes, clients, slices.Concat(nodes, clients)
-	if err := fault.validate(len(nodes), 0, c.named...); err != nil {
+	if err := errors.Join(fault.validate(len(nodes), 0, c.named...), fault.validateAddresses()); err != nil {
 		return run.Injection{}, err
 	}
 	if err := e.inject(ctx, len(e.plan.Injections)+1, fault); err != nil {

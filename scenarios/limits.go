@@ -116,6 +116,8 @@ var limits = map[string]Limit{
 	"plan.fault.port":                  {Most: 65535},
 	"plan.fault.weight":                {0.01, api.MaxWeight}, // Nacos raises a lower one
 	"plan.fault.threshold":             {Most: 1},
+	"plan.fault.turn.fault":            {Most: 50_000},
+	"plan.fault.turn.number":           {Most: 50_000},
 	"plan.fault.period":                interval,
 }
 

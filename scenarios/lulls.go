@@ -20,10 +20,11 @@ func (s *Scenario) fillLulls() {
 	} else if len(s.Plan) == 0 || l.Variety.AddsClients() {
 		busy[0].To = cmp.Or(l.Stop, s.Lasts)
 	}
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		span := facts.Span{From: step.At, To: step.end()}
 		if step.Fault.keepsChanging() {
-			span.To, _ = s.undoneAt(i)
+			span.To, _ = undoneAt(i)
 		}
 		if !step.Fault.Kind.Ends() { // the figures of a failover need frequent calls
 			span.To = max(span.To, step.At+bounds.Elect-2*bounds.Sync)

@@ -78,6 +78,7 @@ type death struct {
 // in each zone. The client of a stopped node is preferred, because only that node could notice its death.
 func (s Scenario) wantedDeaths() (all []death) {
 	var postponed time.Duration
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind
 		if s.Cluster.AsNacos && step.Postpones && kind.Has(run.Boots) {
@@ -87,7 +88,7 @@ func (s Scenario) wantedDeaths() (all []death) {
 			continue
 		}
 		d := death{at: cmp.Or(step.At, 2*warmUp) + postponed, isFlexible: true}
-		until, stays := s.undoneAt(i)
+		until, stays := undoneAt(i)
 		isLong := stays || until > step.At+2*time.Second
 		if kind.Lasts() && isLong {
 			d.at += time.Second

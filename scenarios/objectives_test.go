@@ -105,7 +105,7 @@ func TestMistakesWithZonesAndGaps(t *testing.T) {
 		"plan: []\nzone_objectives: {north: {write_outage: 1s}}":                `unknown zone "north"`,
 		"plan: []\nzone_objectives: {west: {elections: 1}}":                     "move it to objectives",
 		planOf("9s terminate, on: all, gap: 5s"):                                "gap needs for",
-		planOf("9s terminate, on: followers, for: 1s, gap: 5s"):                 "followers has no order",
+		planOf("9s kill, on: victims, for: 1s, gap: 5s"):                        "only in a step that undoes",
 		planOf("9s partition, sides: [[n1], [n2]], for: 1s, gap: 5s"):           "partition takes no gap",
 		planOf("9s terminate, on: all, for: 1s, gap: 0s"):                       "gap must be above 0",
 		planOf("9s kill, on: n1", "12s restart, on: n2"):                        "step 2: restart has nothing to undo",

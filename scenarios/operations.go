@@ -1,12 +1,15 @@
 package scenarios
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"muster/checker/facts"
 	"muster/model/run"
 )
 
@@ -118,6 +121,8 @@ type operationResult struct {
 	run.Operation
 	Done    bool   `json:"done"`
 	Outcome string `json:"outcome"`
+	// At is when it succeeded.
+	At time.Duration `json:"at"`
 }
 
 // resolveOperations adds an operation for each target of a step, and awaits their results.
@@ -151,24 +156,54 @@ func (c *roster) balanced() []string {
 	return nodes
 }
 
-// operated records a run.EventOperation.
+// operated records a run.EventOperation. The first success counts, because clients report a drain at each start.
 func (c *roster) operated(event run.NodeEvent) {
 	c.Results = slices.Clone(c.Results)
-	for i, r := range c.Results {
-		if r.Step == int(event.Number("step")) && r.Target == event.Text("target") {
-			c.Results[i].Done, c.Results[i].Outcome = event.Attributes["done"] == true, event.Text("outcome")
+	for i := range c.Results {
+		if r := &c.Results[i]; r.Step == int(event.Number("step")) && r.Target == event.Text("target") && !r.Done {
+			r.Done = event.Attributes["done"] == true
+			r.Outcome = event.Text("outcome")
+			r.At = event.T
 		}
 	}
 }
 
-// evidenceOf returns the results of the operations of a step.
-func (c *roster) evidenceOf(step int) Evidence {
-	done := true
-	var outcomes []string
-	for _, r := range c.Results {
-		if r.Step == step {
-			done, outcomes = done && r.Done, append(outcomes, r.Outcome)
+// withResults returns the records of the steps with what has become of their operations. A step is dated by the success
+// of its last one, and so is the end of what it undoes. The plan does not wait for that, so its own records stay.
+func withResults(steps []run.Injection, results []operationResult) []run.Injection {
+	if len(results) == 0 {
+		return steps
+	}
+	steps = slices.Clone(steps)
+	ofStep, numbers := facts.Grouped(results, func(r operationResult) int { return r.Step }, cmp.Compare)
+	for _, number := range numbers {
+		if number > len(steps) || steps[number-1].Skipped != "" {
+			continue
+		}
+		step := &steps[number-1]
+		asked, succeeded := step.At, step.At
+		var outcomes []string
+		step.HadEffect = true
+		for _, r := range ofStep[number] {
+			step.HadEffect = step.HadEffect && r.Done
+			succeeded = max(succeeded, r.At)
+			outcomes = append(outcomes, r.Outcome)
+		}
+		step.Evidence = strings.Join(outcomes, "; ")
+		var ends time.Duration
+		if step.HadEffect {
+			step.Began = cmp.Or(step.Began, asked)
+			step.At = succeeded
+			ends = succeeded
+			if step.Until > 0 {
+				step.Until = max(step.Until, succeeded)
+			}
+		}
+		for i, earlier := range steps[:number-1] {
+			if earlier.Until == asked && step.Ends() && earlier.Kind.Remedy() == step.Kind {
+				steps[i].Until = ends
+			}
 		}
 	}
-	return Evidence{HadEffect: done, Text: strings.Join(outcomes, "; ")}
+	return steps
 }

@@ -123,11 +123,12 @@ func (s Scenario) moves(t time.Duration) bool { return t > 0 && t >= s.Load.Warm
 
 // disturbsStart reports whether a fault begins in the warm-up and ends after it. A shift would make it longer.
 func (s Scenario) disturbsStart() bool {
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		if s.moves(step.At) {
 			break
 		}
-		if until, stays := s.undoneAt(i); !stays && s.moves(until) {
+		if until, stays := undoneAt(i); !stays && s.moves(until) {
 			return true
 		}
 	}

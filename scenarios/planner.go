@@ -357,8 +357,10 @@ func mayExit(s Step) bool { return s.Fault.Kind.MayCauseExit() }
 // InForce returns the faults of a generated plan that no later step undoes. In such a plan, a step undoes its kinds on
 // all nodes.
 func (p Plan) InForce() (open Plan) {
-	for _, step := range p {
-		open = stillInForce(open, step)
+	for i, remedy := range p.remedies() {
+		if remedy == len(p) && p[i].Fault.Kind.Lasts() {
+			open = append(open, p[i])
+		}
 	}
 	return open
 }

@@ -292,17 +292,24 @@ func (r *Recorder) clientsOf(machine string) []string {
 }
 
 // resolve calls roster.resolve under the mutex.
-func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text string, err error) {
+func (r *Recorder) resolve(number int, fault Fault, later Plan) (injection Injection, text string, err error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.roster.resolve(number, fault)
+	return r.roster.resolve(number, fault, later...)
 }
 
-// evidenceOf calls roster.evidenceOf under the mutex.
-func (r *Recorder) evidenceOf(step int) Evidence {
+// dueBoots calls roster.dueBoots under the mutex.
+func (r *Recorder) dueBoots(step *Injection) []Injection {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.roster.evidenceOf(step)
+	return r.roster.dueBoots(step)
+}
+
+// results returns what the clients have reported of the operations so far.
+func (r *Recorder) results() []operationResult {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return r.roster.Results
 }
 
 // repairs calls roster.repairs under the mutex.

@@ -25,15 +25,15 @@ const (
 	// Follower is a running node that does not lead, drawn from the run's seed. Named twice in one fault, it is two
 	// nodes.
 	Follower Role = "follower"
-	// Followers are all members that do not lead, and that the fault does not name otherwise. As with All, a step that
-	// stops nodes affects only the running ones. A step that undoes faults affects the victims that were followers.
+	// Followers are all members that do not lead, and that the fault does not name otherwise. A step that undoes faults
+	// affects the victims that were followers.
 	Followers Role = "followers"
 	// Any is a running node, drawn from the run's seed.
 	Any Role = "any"
 	// Others are all nodes that the fault does not name otherwise.
 	Others Role = "others"
 	// All are all members of the cluster, except members on another side. A step that undoes faults affects only the
-	// members that have such a fault. A step that stops nodes affects only the running members.
+	// members that have such a fault.
 	All Role = "all"
 	// Victims are the nodes affected by the faults that this one undoes: Restart(Victims) boots whatever was crashed.
 	Victims Role = "victims"
@@ -71,6 +71,10 @@ func (f Fault) WithRoles(replace func(Role) []Role) Fault {
 		return all
 	}
 	f.On = replaced(f.On)
+	if f.Turn != nil {
+		f.On = f.On[:min(1, len(f.On))]
+		f.Turn = &Turn{Fault: f.Turn.Fault, Number: f.Turn.Number, Of: replaced(f.Turn.Of)}
+	}
 	f.Sides = slices.Clone(f.Sides)
 	for i, side := range f.Sides {
 		f.Sides[i] = replaced(side)

@@ -29,13 +29,7 @@ var (
 func (p Plan) replaceMachineNames() {
 	replace := func(roles []Role) {
 		for i, role := range roles {
-			switch parts := numberedMachine.FindStringSubmatch(string(role)); {
-			case parts == nil:
-			case parts[1] == "n":
-				roles[i] = Role(nodePrefix + parts[2])
-			default:
-				roles[i] = Role(parts[1] + ":" + parts[2])
-			}
+			roles[i] = roleOf(string(role))
 		}
 	}
 	for _, step := range p {
@@ -44,6 +38,25 @@ func (p Plan) replaceMachineNames() {
 			replace(side)
 		}
 	}
+}
+
+// roleOf returns the role that names a machine. It leaves any other text as it is.
+func roleOf(machine string) Role {
+	switch parts := numberedMachine.FindStringSubmatch(machine); {
+	case parts == nil:
+		return Role(machine)
+	case parts[1] == "n":
+		return Role(nodePrefix + parts[2])
+	default:
+		return Role(parts[1] + ":" + parts[2])
+	}
+}
+
+func rolesOf(machines []string) (roles []Role) {
+	for _, machine := range machines {
+		roles = append(roles, roleOf(machine))
+	}
+	return roles
 }
 
 // isWorkload reports whether a role names all machines of muster's clients, or one of them.

@@ -13,8 +13,9 @@ import (
 	"muster/model/seeded"
 )
 
-// resolve resolves a fault's roles to the machines that have them now. It also returns a description.
-func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
+// resolve resolves a fault's roles to the machines that have them now. It also returns a description. later
+// are the steps that follow.
+func (c *roster) resolve(number int, fault Fault, later ...Step) (injection Injection, text string, err error) {
 	injection = Injection{
 		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Parameters: fault.Parameters,
 	}
@@ -22,6 +23,11 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 	if fault.Kind.Fault().Names == run.NamesClients {
 		err = c.resolveOperations(&injection, fault)
 		return injection, describe(injection, nil), err
+	}
+	if fault.Turn != nil {
+		if fault.On, err = c.targetOfTurn(number, fault); err != nil {
+			return injection, "", err
+		}
 	}
 	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	named.reverted = c.revertedBy(injection)
@@ -42,10 +48,8 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 		injection.Sides = append(injection.Sides, side)
 		injection.Machines = appendNew(injection.Machines, side...)
 	}
-	if kind := fault.Kind.Fault(); kind.Stops() && !kind.Stays() {
-		// A plan cannot know whether a node has exited after a disk fault, so that is no mistake of the plan.
-		spared := func(node string) bool { return c.exited(node) || fault.Optional && named.off(node) }
-		if injection.Machines = slices.DeleteFunc(injection.Machines, spared); len(injection.Machines) == 0 {
+	if kind := fault.Kind; kind.Stops() && !kind.Stays() && fault.Optional && fault.Turn == nil {
+		if injection.Machines = slices.DeleteFunc(injection.Machines, named.off); len(injection.Machines) == 0 {
 			return injection, "", errors.New("no target is running")
 		}
 	}
@@ -58,46 +62,48 @@ func (c *roster) resolve(number int, fault Fault) (injection Injection, text str
 	if err := c.resolveLinks(&injection); err != nil {
 		return injection, "", err
 	}
-	if err := c.needed(injection); err != nil {
+	if err := c.needed(injection, named.reverted); err != nil {
 		return injection, "", err
 	}
-	injection.Undone = c.undone(injection)
+	injection.Undone = undone(injection, named.reverted)
+	if fault.Kind.Has(run.Boots) || injection.Undoes != "" {
+		text = describe(injection, named.words, c.all...)
+	}
 	if injection.Undoes != "" {
-		text = describe(injection, named.words, c.all...) + " (only " + injection.Undoes + ")"
-		c.keepOthers(&injection)
+		text += " (only " + injection.Undoes + ")"
+		c.keepOthers(&injection, named.reverted)
+	}
+	if fault.Kind.Has(run.Boots) {
+		c.meetPauses(&injection, later)
 	}
 	if fault.Kind.IsOperation() {
 		if err := c.resolveOperations(&injection, fault); err != nil {
 			return injection, "", err
 		}
 	}
-	for _, machine := range injection.Machines {
-		if c.down(machine) {
-			injection.Down = append(injection.Down, machine)
-		}
-	}
+	injection.Down = slices.DeleteFunc(slices.Clone(injection.Machines), func(m string) bool { return !c.down(m) })
 	return injection, cmp.Or(text, describe(injection, named.words, c.all...)), nil
 }
 
 // revertedBy returns the faults in force that a step undoes on its machines.
-func (c *roster) revertedBy(step Injection) []Injection {
-	return slices.DeleteFunc(slices.Clone(c.InForce), func(s Injection) bool { return !step.reverts(s) })
-}
-
-// keepOthers completes a step that undoes only one fault with the other faults that its kind would undo. A node cannot
-// be half started, listed or drained, so such a step leaves out the machines that another fault holds.
-func (c *roster) keepOthers(step *Injection) {
-	isWhole := step.Kind.Has(run.Boots) || step.Kind.Has(run.CorrectsMembers) || step.Kind.IsOperation()
-	for _, s := range c.InForce {
-		isExit := s.Number == 0
-		if isExit || step.reverts(s) || !slices.Contains(s.Kind.UndoneBy(), step.Kind) {
-			continue
+func (c *roster) revertedBy(step Injection) (reverted []Injection) {
+	if !step.Kind.Ends() {
+		return nil
+	}
+	if step.Kind.Has(run.HealsNetwork) {
+		for _, fault := range c.OnNetwork {
+			if step.Undoes == "" || step.Undoes == fault.ID {
+				reverted = append(reverted, Injection{Number: fault.Number})
+			}
 		}
-		step.Kept = append(step.Kept, s)
-		if isWhole {
-			step.Machines = without(step.Machines, s.Machines)
+		return reverted
+	}
+	for i := range c.InForce {
+		if step.reverts(&c.InForce[i]) {
+			reverted = append(reverted, c.InForce[i])
 		}
 	}
+	return reverted
 }
 
 // clientsBeside returns the machines of the clients that contact some nodes first.
@@ -121,7 +127,7 @@ func (c *roster) overlap(injection Injection) error {
 }
 
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
-func (c *roster) needed(injection Injection) error {
+func (c *roster) needed(injection Injection, reverted []Injection) error {
 	for _, node := range injection.Machines {
 		switch {
 		case injection.Kind.HasOnly(run.ListsNodes) && !c.unlisted(node):
@@ -130,7 +136,6 @@ func (c *roster) needed(injection Injection) error {
 			return fmt.Errorf("%s is not on the member list", node)
 		}
 	}
-	reverted := c.revertedBy(injection)
 	if injection.Undoes != "" && len(reverted) == 0 {
 		return fmt.Errorf("the fault %s is not in force", injection.Undoes)
 	}
@@ -152,9 +157,9 @@ func (c *roster) needed(injection Injection) error {
 }
 
 // undone returns the numbers of the faults that injection ends completely. A heal has no targets.
-func (c *roster) undone(injection Injection) []int {
+func undone(injection Injection, reverted []Injection) []int {
 	var numbers []int
-	for _, s := range c.revertedBy(injection) {
+	for _, s := range reverted {
 		if s.Number == 0 {
 			continue // an exit caused by a disk fault, not a step of the plan
 		}
@@ -177,6 +182,9 @@ type resolution struct {
 	// found holds the result of each mention of a role.
 	found []found
 	words map[string]string
+	// isRolling is set for the roles of a fault with a Gap. Their nodes need not run now, and those of one role may all
+	// have been named otherwise.
+	isRolling bool
 }
 
 type found struct {
@@ -189,14 +197,16 @@ func (r *resolution) take(roles []Role) error {
 	order := slices.Clone(roles)
 	rank := func(role Role) int {
 		switch role {
-		case Follower, Any:
+		case Follower:
 			return 1
-		case Followers:
+		case Any:
 			return 2
-		case Others:
+		case Followers:
 			return 3
-		case All:
+		case Others:
 			return 4
+		case All:
+			return 5
 		}
 		return 0
 	}
@@ -207,7 +217,9 @@ func (r *resolution) take(roles []Role) error {
 		if former := r.formerHolders(role); undoesNothing && len(former) > 0 {
 			machines, err = r.draw(role, former)
 		}
-		if err != nil {
+		lacksLeader := r.roster.Leader == "" && (role == Follower || role == Followers)
+		mayBeEmpty := r.isRolling && rank(role) > 0 && !lacksLeader
+		if err != nil && !mayBeEmpty {
 			return err
 		}
 		r.taken = appendNew(r.taken, machines...)
@@ -240,7 +252,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 	}
 	switch role {
 	case Leader:
-		if c.Leader == "" || c.down(c.Leader) {
+		if c.Leader == "" || c.down(c.Leader) && !r.isRolling {
 			return nil, errors.New("no node reports being the leader")
 		}
 		return []string{c.Leader}, nil
@@ -248,11 +260,11 @@ func (r *resolution) find(role Role) ([]string, error) {
 		if c.Leader == "" {
 			return nil, errors.New("no node reports being the leader, so the followers are unknown")
 		}
-		return r.draw(role, without(r.running(), []string{c.Leader}))
+		return r.draw(role, r.candidates(c.Leader))
 	case Followers:
 		return r.followers()
 	case Any:
-		return r.draw(role, r.running())
+		return r.draw(role, r.candidates())
 	case Others:
 		if rest := without(c.members(), r.taken); len(rest) > 0 {
 			return rest, nil
@@ -315,8 +327,6 @@ func (r *resolution) applications(role Role) ([]string, error) {
 		machines = nil
 	case len(r.kind.Undoes()) > 0:
 		machines = without(machines, without(machines, r.victims()))
-	case r.kind.Stops():
-		machines = slices.DeleteFunc(machines, r.off)
 	}
 	if len(machines) == 0 {
 		return nil, fmt.Errorf("%s applies to no machine with the role %s", r.kind, role)
@@ -325,7 +335,7 @@ func (r *resolution) applications(role Role) ([]string, error) {
 }
 
 // inZone returns the nodes of a zone to which the fault can apply. As with All, a step that undoes faults affects only
-// those that have one, and a step that stops nodes only those that run.
+// those that have one.
 func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		switch member := slices.Contains(r.roster.members(), node); {
@@ -334,7 +344,7 @@ func (r *resolution) inZone(role Role, nodes []string) ([]string, error) {
 		case r.kind.HasOnly(run.ListsNodes | run.StartsSpares):
 			return member
 		default:
-			return !member || r.kind.Stops() && r.off(node)
+			return !member
 		}
 	})
 	if len(nodes) == 0 {
@@ -388,11 +398,8 @@ func (r *resolution) followers() ([]string, error) {
 func (r *resolution) all() ([]string, error) {
 	rest, problem := without(r.roster.members(), r.taken), "there are no other nodes"
 	fault := r.kind.Fault()
-	switch {
-	case len(r.kind.Undoes()) > 0:
+	if r.kind.Ends() {
 		rest, problem = without(rest, without(rest, r.victims())), "no node has a fault that this step undoes"
-	case fault.Stops():
-		rest, problem = slices.DeleteFunc(rest, r.off), "no node is running"
 	}
 	hasSides := fault.Names != "" && fault.Names != run.NamesMachines
 	if len(rest) == 0 && (hasSides || len(r.taken) == 0) {
@@ -438,9 +445,14 @@ func Responsible(tag string, members int) int {
 	return int(positive) % members
 }
 
-// running returns the nodes that run and that the fault does not name yet.
-func (r *resolution) running() []string {
-	return slices.DeleteFunc(without(r.roster.members(), r.taken), r.roster.down)
+// candidates returns the members that run, except some and those that the fault names already. A rolling fault takes
+// those that are down if there is no other.
+func (r *resolution) candidates(except ...string) []string {
+	rest := without(r.roster.members(), slices.Concat(r.taken, except))
+	if running := slices.DeleteFunc(slices.Clone(rest), r.roster.down); len(running) > 0 || !r.isRolling {
+		return running
+	}
+	return rest
 }
 
 // draw picks one machine, from a random stream specific to this fault and mention.

@@ -119,13 +119,14 @@ func (s Scenario) briefFault() (why string) {
 	if slices.ContainsFunc(s.Load.RollCalls, func(c model.RollCall) bool { return c.For > 0 }) || s.outlook().lost {
 		return ""
 	}
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		lost, _ := s.Cluster.byNodes(step.Fault).loses(s.Cluster.Nodes, s.Bounds.OrDefaults().Sync)
 		if lost == 0 || 2*lost >= s.Cluster.Nodes {
 			continue
 		}
 		needed := s.rollCallAfter(step.end(), s.recovery()) + s.rollCallLength(false) - step.At
-		if until, _ := s.undoneAt(i); until-step.At < needed {
+		if until, _ := undoneAt(i); until-step.At < needed {
 			return fmt.Sprintf("that needs a fault of %.0f s", math.Ceil(needed.Seconds()))
 		}
 	}

@@ -47,8 +47,14 @@ type rosterState struct {
 	WrittenAt time.Duration
 	// LeaderAt holds the leader just before each step, by its number.
 	LeaderAt map[int]string
-	// InForce holds the faults not yet undone, oldest first.
-	InForce []Injection
+	// InForce holds the faults not yet undone, oldest first. Those that a heal undoes are in OnNetwork instead, because
+	// no role depends on them.
+	InForce   []Injection
+	OnNetwork []networkFault
+	// Deferred holds a boot for each node that waits for the end of another fault. Clones share it.
+	Deferred []Injection
+	// Turns holds the targets of each rolling fault that has begun, by Turn.Fault.
+	Turns map[int][]Role
 	// Removals holds the node of each request for a removal that was not refused. Clones share it.
 	Removals []string
 	// Repaired holds, for each node whose disk was repaired since its start, until when the fault can still end it.
@@ -59,12 +65,18 @@ type rosterState struct {
 	Tolerable history.DataLoss
 }
 
+// networkFault is what a heal must know of a fault.
+type networkFault struct {
+	Number int
+	ID     string
+}
+
 func newRoster(nodes []string, seeding seeding) *roster {
 	return &roster{
 		seeding: seeding, nodes: slices.Clone(nodes), beside: map[string]string{},
 		rosterState: rosterState{
 			Names: map[string]string{}, Serving: map[string]string{},
-			Repaired: map[string]time.Duration{}, LeaderAt: map[int]string{},
+			Repaired: map[string]time.Duration{}, LeaderAt: map[int]string{}, Turns: map[int][]Role{},
 		},
 	}
 }
@@ -76,6 +88,8 @@ func (c *roster) clone(seeding seeding) *roster {
 	other.nodes, other.workloads = slices.Clone(c.nodes), slices.Clone(c.workloads)
 	other.Names, other.InForce, other.beside = maps.Clone(c.Names), slices.Clone(c.InForce), maps.Clone(c.beside)
 	other.Repaired, other.LeaderAt = maps.Clone(c.Repaired), maps.Clone(c.LeaderAt)
+	other.OnNetwork = slices.Clone(c.OnNetwork)
+	other.Turns = maps.Clone(c.Turns)
 	return &other
 }
 
@@ -105,9 +119,11 @@ func (c *roster) machines(machines []run.Machine) {
 // members returns the cluster's current members.
 func (c *roster) members() []string {
 	members := c.nodes
-	for _, injection := range c.InForce {
-		comes, goes := injection.Change()
-		members = appendNew(without(members, goes), comes...)
+	for i := range c.InForce {
+		if fault := &c.InForce[i]; fault.Kind.Has(run.ChangesMembers) {
+			comes, goes := fault.Change()
+			members = appendNew(without(members, goes), comes...)
+		}
 	}
 	return members
 }
@@ -218,7 +234,7 @@ func (c *roster) exitsOnDisk(exit history.Exit) bool {
 // have met an error just before the repair. effective holds the numbers of the faults that have taken effect.
 func (c *roster) repairs(injection Injection, effective []int, until time.Duration) {
 	for _, s := range c.InForce {
-		if fault := s.Kind.Fault(); !fault.MayCauseExit() || fault.Stops() || !injection.reverts(s) ||
+		if fault := s.Kind.Fault(); !fault.MayCauseExit() || fault.Stops() || !injection.reverts(&s) ||
 			!slices.Contains(effective, s.Number) {
 			continue
 		}
@@ -281,6 +297,15 @@ func (c *roster) mayEnd(node string) bool {
 
 // injected records a fault that was injected.
 func (c *roster) injected(injection Injection) {
+	if injection.Kind.Remedy().Has(run.HealsNetwork) {
+		c.OnNetwork = append(c.OnNetwork, networkFault{injection.Number, injection.ID})
+		return
+	}
+	if injection.Kind.Has(run.HealsNetwork) {
+		isUndone := func(f networkFault) bool { return injection.Undoes == "" || f.ID == injection.Undoes }
+		c.OnNetwork = slices.DeleteFunc(c.OnNetwork, isUndone)
+		return
+	}
 	// Bit rot and membership changes are instantaneous, but their effect stays.
 	if injection.Kind.Lasts() || injection.Kind.Stays() {
 		c.InForce = append(c.InForce, injection)
@@ -290,12 +315,11 @@ func (c *roster) injected(injection Injection) {
 		c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: injection.Machines})
 	}
 	// So do those of a disk that has lied about what it had synced.
-	for _, s := range c.InForce {
-		if !s.Kind.Has(run.IgnoresSyncs) || !injection.Kind.Has(run.CutsPower) {
-			continue
-		}
-		if lost := without(s.Machines, without(s.Machines, injection.Machines)); len(lost) > 0 {
-			c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: lost})
+	if injection.Kind.Has(run.CutsPower) {
+		for _, s := range Having(c.InForce, run.IgnoresSyncs) {
+			if lost := without(s.Machines, without(s.Machines, injection.Machines)); len(lost) > 0 {
+				c.InForce = append(c.InForce, Injection{Kind: run.KindBitRot, Machines: lost})
+			}
 		}
 	}
 	if injection.Kind.Stops() {
@@ -303,13 +327,6 @@ func (c *roster) injected(injection Injection) {
 			delete(c.Repaired, node)
 		}
 	}
-	for i, s := range c.InForce {
-		endsExit := s.Number == 0 && s.Kind.HasOnly(run.Kills) && injection.Kind.Has(run.Boots)
-		if injection.reverts(s) || endsExit {
-			c.InForce[i].Machines = without(s.Machines, injection.Machines)
-		}
-	}
-	c.InForce = slices.DeleteFunc(c.InForce, func(s Injection) bool {
-		return slices.Contains(injection.Undone, s.Number) || s.Number == 0 && len(s.Machines) == 0
-	})
+	c.InForce = injection.Remaining(c.InForce)
+	c.deferBoots(injection)
 }

@@ -258,8 +258,8 @@ func TestRoleAll(t *testing.T) {
 	c.InForce = append(c.InForce, resolve(Kill(Node(1))), resolve(Pause(Node(3))))
 	require.Equal(t, []string{"n1"}, resolve(Restart(All)).Machines)
 	require.Equal(t, []string{"n3"}, resolve(Resume(All)).Machines)
-	require.Equal(t, everyone[1:], resolve(Kill(All)).Machines)
-	require.Equal(t, []string{"n2", "n4", "n5"}, resolve(Pause(All)).Machines)
+	require.Equal(t, everyone, resolve(Kill(All)).Machines)
+	require.Equal(t, everyone, resolve(Pause(All)).Machines)
 
 	require.ErrorContains(t, Partition(Side(All), Side(Others)).validate(5, 0), "only one side can be all or others")
 	require.ErrorContains(t, Fault{Kind: run.KindBridge, On: []Role{All}}.validate(5, 0), "cannot have the role all")

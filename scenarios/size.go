@@ -92,12 +92,13 @@ func (s Scenario) sizeProblems() []problem {
 // until the others have noticed it.
 func (s Scenario) retrying() (total time.Duration) {
 	const ofSomeNodes = 4 * time.Second
+	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
 		if !kind.Stops() && !kind.Cuts() {
 			continue
 		}
-		until, _ := s.undoneAt(i)
+		until, _ := undoneAt(i)
 		lost, _ := step.Fault.loses(s.Cluster.Nodes, 0)
 		if lost < s.Cluster.Nodes && !step.Fault.namesWorkload() {
 			until = min(until, step.At+ofSomeNodes)

@@ -22,6 +22,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 		return nil
 	}
 	steps := e.scenario.Plan[len(e.plan.Injections):]
+	bootsNode := func(s run.Injection) bool { return s.Kind.Has(run.Boots) && facts.HitsNode(e.run, s) }
 	var ready time.Duration
 	for i, s := range append(slices.Clone(e.plan.Injections), *record) {
 		switch {
@@ -31,7 +32,7 @@ func (e *Execution) awaitRestarts(ctx context.Context, record *run.Injection, un
 			if !steps[0].Postpones {
 				return nil
 			}
-		case s.Kind.Has(run.Boots) && facts.HitsNode(e.run, s):
+		case slices.ContainsFunc(s.WithDeferred(), bootsNode):
 			ready = cmp.Or(s.Began, s.At) + facts.NacosRestart
 		}
 	}

@@ -183,10 +183,13 @@ type Injection struct {
 	// ID and Undoes are those of the Fault.
 	ID     string `json:",omitempty"`
 	Undoes string `json:",omitempty"`
-	// Kept holds the faults in force that this kind would undo, but that must stay because of Undoes, oldest first.
+	// Kept holds the faults in force that this kind would undo, but that must stay because of Undoes, oldest first. A
+	// heal has none: it ends those in Undone, and no others.
 	Kept []Injection `json:",omitempty"`
 	// At is the true time at which a fault in Kept was injected.
 	At time.Duration `json:",omitempty"`
+	// Held holds the machines that are not among Machines, because another fault keeps them as they are.
+	Held []string `json:",omitempty"`
 	// Down holds the targets that an earlier fault has stopped or paused.
 	Down []string
 	// Operations has an element for each target of a routine operation. The stage passes them on; see OperationsFile.
@@ -197,10 +200,37 @@ type Injection struct {
 	Parameters
 }
 
-// KeptOn returns the faults in Kept that a machine has.
+// KeptOn returns the faults in Kept that a machine has. The caller must not change the result.
 func (s Injection) KeptOn(machine string) []Injection {
 	isElsewhere := func(kept Injection) bool { return !slices.Contains(kept.Machines, machine) }
+	if !slices.ContainsFunc(s.Kept, isElsewhere) {
+		return s.Kept
+	}
 	return slices.DeleteFunc(slices.Clone(s.Kept), isElsewhere)
+}
+
+// Remaining returns what this step leaves of the faults in force, in their order. It reuses inForce.
+func (s Injection) Remaining(inForce []Injection) []Injection {
+	if !s.Kind.Ends() {
+		return inForce
+	}
+	targets := slices.Concat(s.Machines, s.Held)
+	kept := inForce[:0]
+	for i := range inForce {
+		fault := &inForce[i]
+		isExit := fault.Number == 0 && fault.Kind.HasOnly(run.Kills)
+		switch {
+		case s.reverts(fault):
+			fault.Machines = without(fault.Machines, targets)
+		case s.Kind.Has(run.Boots) && (isExit || fault.Kind.Has(run.Pauses) && s.Number != ownStep):
+			fault.Machines = without(fault.Machines, s.Machines)
+		}
+		isOver := slices.Contains(s.Undone, fault.Number) || isExit && len(fault.Machines) == 0
+		if !isOver {
+			kept = append(kept, *fault)
+		}
+	}
+	return kept
 }
 
 // Change returns the nodes that a membership change adds and removes. Both are nil for other kinds.

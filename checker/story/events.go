@@ -94,31 +94,44 @@ const (
 // need its own.
 func faultEvents(in Input) (all []event) {
 	merged := map[int]bool{}
-	slowRemedies := slices.DeleteFunc(slices.Clone(in.Plan.Injections), func(s run.Injection) bool {
-		return !s.Ends() || s.Began <= 0
-	})
-	delaysOf, _ := facts.Grouped(in.Delays, func(d run.Delay) int { return d.Fault - 1 }, cmp.Compare[int])
+	var steps []run.Injection
+	var numbers []int // of each of those in the plan
+	for i, step := range in.Plan.Injections {
+		for _, s := range step.WithDeferred() {
+			steps = append(steps, s)
+			numbers = append(numbers, i+1)
+		}
+	}
+	slowRemedies := slices.DeleteFunc(slices.Clone(steps), func(s run.Injection) bool { return !isSlowRemedy(s) })
+	delaysOf, _ := facts.Grouped(in.Delays, func(d run.Delay) int { return d.Fault }, cmp.Compare[int])
 	leaderAt := leadersOf(in.Events)
-	for i, s := range in.Plan.Injections {
-		isImplied := s.Ends() && !slices.ContainsFunc(s.Kind.Undoes(), run.Kind.NeedsBoot)
+	for i, s := range steps {
+		startsNodes := s.Kind.Has(run.Boots) && len(s.Machines) > 0
+		isImplied := s.Ends() && !startsNodes && !isTroubled(s)
 		if s.Skipped != "" || merged[i] || isImplied {
 			continue
 		}
 		stated := asBegun(slowRemedies, s)
-		boots := bootsAfter(in.Plan, i)
+		boots := bootsAfter(steps, i)
 		e := newEvent(s.Kind, facts.InForce(s), describeStep(in.Run, stated, len(boots) > 0), s.Machines...)
 		e.Text = s.Text
 		e.disturbs = s.HadEffect && s.Harms()
 		if len(boots) == 1 {
-			if text, fits := describeReboot(in.Run, stated, asBegun(slowRemedies, in.Plan.Injections[boots[0]])); fits {
+			if text, fits := describeReboot(in.Run, stated, asBegun(slowRemedies, steps[boots[0]])); fits {
 				merged[boots[0]] = true
 				e.Sentence = text
 			}
 		}
-		if e.OfLeader = slices.Equal(s.Machines, []string{leaderAt(s.At)}); e.OfLeader {
+		if isTroubled(s) {
+			e.Sentence = describeAttempts(in, s)
+		}
+		if e.OfLeader = slices.Equal(s.Machines, []string{leaderAt(s.At)}) && len(s.Down) == 0; e.OfLeader {
 			e.Sentence = withLeader(e.Fault)
 		}
-		delays := delaysOf[i]
+		if len(s.Down) > 0 {
+			e.Sentence += fmt.Sprintf(" Another fault had already stopped %s.", words.ListOf(s.Down))
+		}
+		delays := delaysOf[numbers[i]]
 		if len(delays) > maxDelays {
 			delays = nil
 		}
@@ -158,10 +171,12 @@ func leadersOf(events []run.NodeEvent) func(time.Duration) string {
 	}
 }
 
+func isSlowRemedy(s run.Injection) bool { return s.Ends() && s.Began > 0 && !s.Kind.IsOperation() }
+
 // asBegun returns a step with the time at which it began if it is a remedy, or else at which its remedy did. A slow
 // restart is recorded only once the node serves again, but the table counts that time as part of the recovery.
 func asBegun(slowRemedies []run.Injection, s run.Injection) run.Injection {
-	if s.Ends() && s.Began > 0 {
+	if isSlowRemedy(s) {
 		s.At = s.Began
 		s.Until = min(s.Until, s.Began)
 		return s
@@ -176,14 +191,14 @@ func asBegun(slowRemedies []run.Injection, s run.Injection) run.Injection {
 }
 
 // bootsAfter returns the indices of the steps that booted the machines which the i-th step took down.
-func bootsAfter(plan run.Plan, i int) (boots []int) {
-	s := plan.Injections[i]
+func bootsAfter(steps []run.Injection, i int) (boots []int) {
+	s := steps[i]
 	if !s.Kind.NeedsBoot() {
 		return nil
 	}
 	down := slices.Clone(s.Machines)
-	for j := i + 1; j < len(plan.Injections) && len(down) > 0; j++ {
-		later := plan.Injections[j]
+	for j := i + 1; j < len(steps) && len(down) > 0; j++ {
+		later := steps[j]
 		if later.Skipped != "" || !slices.Contains(s.Kind.UndoneBy(), later.Kind) {
 			continue
 		}

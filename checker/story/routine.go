@@ -1,12 +1,16 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"sort"
+	"strings"
 
 	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/run"
 	"muster/model/words"
 )
 
@@ -29,6 +33,57 @@ func requestEvents(in Input) (all []event) {
 		all = append(all, newEvent(requestKind, during, describeRoutine(in.Routine[:n+1])))
 	}
 	return all
+}
+
+// isTroubled reports whether a step is an operation that did not succeed at once.
+func isTroubled(s run.Injection) bool {
+	isLate := s.Began > 0 && s.At-s.Began >= facts.Noticeable
+	return s.Kind.IsOperation() && (isLate || !s.HadEffect)
+}
+
+// describeAttempts describes an operation of the plan that succeeded late, or never.
+func describeAttempts(in Input, s run.Injection) string {
+	tried := fmt.Sprintf("muster tried to %s from %s", s.Text, words.Tenths(cmp.Or(s.Began, s.At)))
+	switch {
+	case !s.HadEffect && s.Evidence == "":
+		return tried + "; that never succeeded."
+	case !s.HadEffect:
+		return words.OneLine(fmt.Sprintf("%s; that never succeeded (%s).", tried, words.Elided(s.Evidence, maxRequest)))
+	}
+	text := fmt.Sprintf("%s; that succeeded at %s", tried, words.Tenths(s.At))
+	if listed := stayedListed(in, s); len(listed) > 0 {
+		text += fmt.Sprintf(", and %s stayed listed meanwhile", words.ListOf(listed))
+	}
+	return text + "."
+}
+
+// stayedListed returns the clients of a take-offline whose instances were in every list that an observer got of their
+// service while their operator tried. A client without such a list is not among them.
+func stayedListed(in Input, s run.Injection) (clients []string) {
+	if s.Kind != run.KindTakeOffline {
+		return nil
+	}
+	records := in.History.Records
+	first := sort.Search(len(records), func(i int) bool { return records[i].T >= s.Began })
+	end := sort.Search(len(records), func(i int) bool { return records[i].T >= s.At })
+	records = records[first:end]
+	for word := range strings.FieldsSeq(strings.ReplaceAll(s.Text, ",", "")) {
+		operator := model.OperatorOf(word)
+		at := slices.IndexFunc(records, func(r model.Record) bool { return r.Client == operator && r.Instance != nil })
+		if at < 0 {
+			continue
+		}
+		request := records[at]
+		isList := func(r model.Record) bool {
+			return r.Call == model.Observe && r.Phase == model.OK && r.Service == request.Service
+		}
+		isInstance := func(i model.Instance) bool { return i.Key() == request.Instance.Key() }
+		lacksIt := func(r model.Record) bool { return isList(r) && !slices.ContainsFunc(r.Instances, isInstance) }
+		if slices.ContainsFunc(records, isList) && !slices.ContainsFunc(records, lacksIt) {
+			clients = append(clients, word)
+		}
+	}
+	return clients
 }
 
 // sameSubject returns a function that reports whether an operation is about the same instance or service as r.

@@ -101,7 +101,7 @@ const (
 )
 
 // Effects returns what the kind does. An unknown kind does nothing.
-func (k Kind) Effects() Effects { return k.Fault().Effects }
+func (k Kind) Effects() Effects { return k.entry().Effects }
 
 // Has reports whether the kind has any of some effects.
 func (k Kind) Has(effects Effects) bool { return k.Effects()&effects != 0 }

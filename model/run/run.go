@@ -297,12 +297,13 @@ type Exit struct {
 type Injection struct {
 	// At is when the fault began. Until is when it was undone, or zero if it lasted to the end. A crash lasts until the
 	// restart. For an instantaneous fault, such as reset-connections, Until equals At. A fault that delays goroutines
-	// lasts until the last of them has resumed, and a slow processor until its last slow computation is over.
+	// lasts until the last of them has resumed, and a slow processor until its last slow computation is over. A routine
+	// operation is dated by its success, if it had one, so it may be later than the steps that follow it.
 	At    time.Duration `json:"at_ns"`
 	Until time.Duration `json:"until_ns,omitempty"`
 	// Began is when a live stage began to inject the step. That may take long: a user's command may be slow, and a
 	// restart waits until the node is ready. A simulated step has it only if it waited for several targets in turn, as
-	// torn-crash does.
+	// torn-crash does. On every stage, a routine operation that succeeded has the time at which it was asked for.
 	Began time.Duration `json:"began_ns,omitempty"`
 	// Completed is when a live stage had finished injecting a fault, if that was after At: a user's command may take
 	// effect at any time until then.
@@ -314,6 +315,11 @@ type Injection struct {
 	Text string `json:"text"`
 	// Machines are the resolved targets.
 	Machines []string `json:"machines,omitempty"`
+	// Down are the targets that an earlier fault had stopped or paused, if this step stops or adds nodes.
+	Down []string `json:"down,omitempty"`
+	// Deferred are the boots of earlier steps that took place in this one, because a fault held their nodes until then.
+	// They have only Kind, Text and Machines; see [Injection.WithDeferred].
+	Deferred []Injection `json:"deferred,omitempty"`
 	// Sides are the sets of machines that a network fault separates. Links maps each machine to the machines that it
 	// sends to over an affected link.
 	Sides [][]string          `json:"sides,omitempty"`
@@ -337,8 +343,8 @@ type Injection struct {
 	Skipped string `json:"skipped,omitempty"`
 	// SkipCause classifies Skipped for programs.
 	SkipCause SkipCause `json:"skip_cause,omitempty"`
-	// HadEffect reports whether the fault had an effect. It is false if no packet was dropped or the machine was
-	// already down.
+	// HadEffect reports whether the fault had an effect. It is false if no packet was dropped, or if an operation
+	// never succeeded.
 	HadEffect bool `json:"bit"`
 	// Evidence describes the effect: "312 packets dropped".
 	Evidence string `json:"evidence,omitempty"`
@@ -383,6 +389,17 @@ const (
 
 // Ends reports whether this step undoes faults rather than doing harm: a heal, a restart, a resume.
 func (s Injection) Ends() bool { return s.Kind.Ends() }
+
+// WithDeferred returns the step, followed by its deferred boots as steps of the same time.
+func (s Injection) WithDeferred() []Injection {
+	steps := []Injection{s}
+	for _, boot := range s.Deferred {
+		boot.Began, boot.At = s.Began, s.At
+		boot.HadEffect = true
+		steps = append(steps, boot)
+	}
+	return steps
+}
 
 // Lists reports whether a change of the members puts its target with an index on the member list. A replacement names
 // the old node first.

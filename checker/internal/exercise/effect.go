@@ -160,12 +160,15 @@ func certainlyInForce(in history.Input, s run.Injection) period {
 // remedyOf returns the index of the first step that undoes a fault on any of its machines, or -1.
 func remedyOf(steps []run.Injection, s run.Injection) int {
 	hits := func(machine string) bool { return slices.Contains(s.Machines, machine) }
-	return slices.IndexFunc(steps, func(remedy run.Injection) bool {
+	isRemedy := func(remedy run.Injection) bool {
 		undoes := slices.Contains(remedy.Kind.Undoes(), s.Kind) && remedy.Skipped == "" && remedy.At >= s.At
 		// A selective step lists only the machines that it starts again.
 		isForAnother := remedy.IsSelective && remedy.At != s.Until && !s.Kind.Stops()
 		reaches := remedy.Kind.Has(run.HealsNetwork) || slices.ContainsFunc(remedy.Machines, hits)
 		return undoes && reaches && !isForAnother
+	}
+	return slices.IndexFunc(steps, func(step run.Injection) bool {
+		return slices.ContainsFunc(step.WithDeferred(), isRemedy)
 	})
 }
 

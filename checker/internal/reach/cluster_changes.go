@@ -24,9 +24,11 @@ func (c *cluster) changes(in history.Input) []Change {
 	plan := in.Plan
 	all := c.removals(in)
 	var steps []run.Injection
-	for _, s := range plan.Injections {
-		if s, remains := withoutApplications(in, s); remains && s.Skipped == "" {
-			steps = append(steps, s)
+	for _, step := range plan.Injections {
+		for _, s := range step.WithDeferred() {
+			if s, remains := withoutApplications(in, s); remains && s.Skipped == "" {
+				steps = append(steps, s)
+			}
 		}
 	}
 	for i, s := range steps {
@@ -192,7 +194,7 @@ func (c *cluster) changeMembers(s run.Injection) {
 			c.markNewcomer(node)
 		}
 		switch {
-		case s.Kind.OnlyLists():
+		case s.Kind.OnlyLists(), slices.Contains(s.Down, name):
 		case s.Lists(i):
 			c.start(node)
 		default:
@@ -254,7 +256,8 @@ func (c *cluster) diskChanges(s run.Injection, later []run.Injection) []Change {
 // answered. That is the rule of EarlyDiskFault.
 func (c *cluster) faultsDuringStart(start run.Injection, later []run.Injection) (changes []Change) {
 	for _, s := range later {
-		if !c.allowsEarlyDiskFault || s.At > start.At+facts.MaxDelay(c.bounds.Sync) {
+		isLater := s.At > start.At+facts.MaxDelay(c.bounds.Sync) && !s.Kind.IsOperation()
+		if !c.allowsEarlyDiskFault || isLater {
 			break
 		}
 		if s.Kind.Family() != run.DiskFamily || s.Ends() || ExcusesNothing(s, c.bounds) {

@@ -463,7 +463,12 @@ var notes = withObjectives(map[string]note{
 		"[one at a time](scenarios.md#one-node-at-a-time)."},
 	"plan.fault.for": {says: "How long the fault lasts. muster then undoes [this fault and no other]" +
 		"(scenarios.md#how-long-a-fault-lasts). It may also stand beside `at`."},
-	"plan.fault.id": {says: "A name for `undoes`."},
+	"plan.fault.turn": {says: "Written by muster for a fault with `gap` and roles such as `leader`. It then decides " +
+		"the step's target."},
+	"plan.fault.turn.fault":  {says: "The position of the rolling fault in the plan as it was written, from 1."},
+	"plan.fault.turn.number": {says: "Which of its targets this step hits, from 1."},
+	"plan.fault.turn.of":     {says: "The roles of the rolling fault."},
+	"plan.fault.id":          {says: "A name for `undoes`."},
 	"plan.fault.undoes": {says: "Limits a step such as `heal` to the earlier fault with this `id`. With `within`, " +
 		"the step is as late as that fault was."},
 	"plan.fault.optional": {says: "Lets `exercised` hold although this fault is skipped or has no effect, as long as " +

@@ -25,7 +25,7 @@ type injected struct {
 	// lostBefore and trafficBefore are the packet counters at the time of the injection.
 	lostBefore    uint64
 	trafficBefore traffic
-	// ran reports whether all target programs were running.
+	// ran reports whether a target program was running.
 	ran bool
 	// holds has the baselines of paused or throttled programs.
 	holds map[string]hold
@@ -50,7 +50,7 @@ func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 	if err := fit.Takes(injection.Kind); err != nil && !s.system.Server.Is(system.AnyNode) && !upgrades {
 		return 0, err
 	}
-	now := &injected{injection: injection, ran: true}
+	now := &injected{injection: injection}
 	var err error
 	if now.lostBefore, err = s.host.dropped(ctx); err != nil {
 		return 0, fmt.Errorf("%s: reading the count of dropped packets: %w", injection.Kind, err)
@@ -60,14 +60,12 @@ func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 		if p == nil {
 			return 0, fmt.Errorf("%s: there is no machine %q on this stage", injection.Kind, name)
 		}
-		now.ran = now.ran && p.running()
+		now.ran = now.ran || p.running()
 	}
 	now.holds = s.note(injection)
 	before := s.inForce
 	s.injected[injection.Number] = now
-	s.inForce = slices.DeleteFunc(slices.Clone(before), func(other scenarios.Injection) bool {
-		return slices.Contains(injection.Undone, other.Number)
-	})
+	s.inForce = injection.Remaining(slices.Clone(before))
 	if injection.Kind.Lasts() {
 		s.inForce = append(s.inForce, injection)
 	}
@@ -141,24 +139,21 @@ func (s *Stage) applyToProcess(now *injected, p *process) error {
 	case run.Terminates:
 		return p.terminate()
 	case run.Boots:
+		defer s.throttle(p)
 		return p.restart()
 	case run.Boots | run.ChangesBuild:
+		defer s.throttle(p)
 		return s.upgrade(p)
 	case run.Pauses:
 		p.unthrottle() // its next SIGCONT would end the pause
 		return p.pause()
 	case run.SlowsCPU:
-		isPaused := slices.Contains(fault.Down, p.name) && len(s.inForceOn(p, run.Pauses)) > 0
-		if !isPaused {
-			p.throttle(fault.Share)
-		}
+		s.throttle(p)
 	case run.Resumes:
-		p.unthrottle()
-		if len(kept) == 0 {
+		if len(s.inForceOn(p, run.Pauses)) == 0 {
+			p.unthrottle()
+			defer s.throttle(p)
 			return p.resume()
-		}
-		if len(scenarios.Having(kept, run.Pauses)) == 0 {
-			p.throttle(kept[len(kept)-1].Share)
 		}
 	case run.EnablesDefect, run.DisablesDefects:
 		text := scenarios.FailpointsFile(s.inForceOn(p, run.EnablesDefect)...)
@@ -188,6 +183,13 @@ func (s *Stage) applyToProcess(now *injected, p *process) error {
 		return scenarios.Refusal(fault.Kind)
 	}
 	return nil
+}
+
+// throttle limits a process to the share of its latest slow processor, unless it has none or is paused.
+func (s *Stage) throttle(p *process) {
+	if slow := s.inForceOn(p, run.SlowsCPU); len(slow) > 0 && len(s.inForceOn(p, run.Pauses)) == 0 {
+		p.throttle(slow[len(slow)-1].Share)
+	}
 }
 
 // inForceOn returns the faults in force on a process that have any of some effects.
@@ -223,6 +225,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	counted := func(count uint64, what string) scenarios.Evidence {
 		return scenarios.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
 	}
+	runsNow := func(name string) bool { return !now.injection.Kind.Stops() && s.processes[name].running() }
 	switch kind := now.injection.Kind; {
 	case now.final != nil:
 		return *now.final
@@ -240,10 +243,12 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		return counted(uint64(now.done), doneTexts[kind.Effects()])
 	case kind.Family() == run.ClockFamily:
 		return s.skewEvidence(now)
-	case !now.ran:
-		return scenarios.Evidence{Text: "a program was not running when the fault was injected"}
 	case len(now.holds) > 0:
 		return s.holdEvidence(now)
+	case !now.ran && !slices.ContainsFunc(now.injection.Machines, runsNow):
+		return scenarios.Evidence{Text: "no program was running when the fault was injected"}
+	case !now.ran:
+		return scenarios.Evidence{HadEffect: true, Text: "the program ran again during the fault"}
 	}
 	unseen := unseenTexts[now.injection.Kind.Effects()]
 	return scenarios.Evidence{HadEffect: true, Text: "the program was running when the fault was injected" + unseen}
@@ -333,6 +338,9 @@ func (s *Stage) changeMembers(now *injected) error {
 		}
 	}
 	for _, name := range comes {
+		if slices.Contains(now.injection.Down, name) { // it starts when its faults have ended
+			continue
+		}
 		if err := s.processes[name].start(); err != nil {
 			return err
 		}
@@ -358,6 +366,7 @@ func (s *Stage) switchMembers(now *injected, p *process) error {
 	if err := s.writeMembers(p.name); err != nil || !restarts {
 		return err
 	}
+	defer s.throttle(p)
 	return p.start()
 }
 

@@ -320,8 +320,8 @@ func (p *process) kill() error {
 	return nil
 }
 
-func (p *process) pause() error  { return p.signal(syscall.SIGSTOP) }
-func (p *process) resume() error { return p.signal(syscall.SIGCONT) }
+func (p *process) pause() error  { return unlessDone(p.signal(syscall.SIGSTOP)) }
+func (p *process) resume() error { return unlessDone(p.signal(syscall.SIGCONT)) }
 
 // throttlePeriod is the length of one stop-and-continue cycle of a throttled program.
 const throttlePeriod = 50 * time.Millisecond
@@ -362,23 +362,31 @@ func (p *process) unthrottle() {
 	}
 }
 
-// terminate sends SIGTERM and does not wait.
+// terminate sends SIGTERM, if the program runs, and does not wait.
 func (p *process) terminate() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return errors.New("the program is not running")
+		return nil
 	}
 	p.isAskedToEnd = !p.isApplication // the run waits for an application's exit
 	p.output.beginShutdown()
-	return p.send(syscall.SIGTERM)
+	return unlessDone(p.send(syscall.SIGTERM))
+}
+
+// unlessDone returns the error of a signal, unless the program had ended.
+func unlessDone(err error) error {
+	if errors.Is(err, os.ErrProcessDone) {
+		return nil
+	}
+	return err
 }
 
 func (p *process) signal(signal os.Signal) error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !p.runningLocked() {
-		return errors.New("the program is not running")
+		return os.ErrProcessDone
 	}
 	return p.send(signal)
 }

@@ -66,7 +66,7 @@ func TestProcessIsKilledAndStartedAgain(t *testing.T) {
 		require.NoError(t, p.kill())
 		require.False(t, p.running())
 	}
-	require.ErrorContains(t, p.pause(), "not running")
+	require.NoError(t, p.pause(), "a fault may hit a node that is down")
 	_, err := p.procStat()
 	require.ErrorContains(t, err, "n1 is not running")
 	require.Empty(t, w.ends, "the stage's own kills are no news")

@@ -98,7 +98,8 @@ func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
 		before, noted := now.holds[name]
 		stat, err := s.processes[name].procStat()
 		if err != nil || !noted {
-			said = append(said, name+": the kernel does not report its state")
+			evidence.HadEffect = evidence.HadEffect || noted
+			said = append(said, name+" did not run for all of that time")
 			continue
 		}
 		if stat.used < before.used {

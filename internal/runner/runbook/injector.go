@@ -46,6 +46,9 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 		in.injected = map[int]scenarios.Injection{}
 	}
 	in.injected[injection.Number] = injection
+	if injection.Kind.Has(run.HealsNetwork) && injection.Undoes != "" {
+		return in.heal(injection.Undone)
+	}
 	in.handOver(injection)
 	ends := func(a *action) bool {
 		isKept := slices.ContainsFunc(injection.Kept, func(k scenarios.Injection) bool { return k.Number == a.number })
@@ -60,7 +63,7 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 	defer context.AfterFunc(ctx, func() {
 		time.AfterFunc(grace, func() { stop(errors.New("was interrupted")) })
 	})()
-	return in.perNode(in.actions(injection), false, func(a *action) error {
+	return in.perNode(slices.DeleteFunc(in.actions(injection), in.isIdle), false, func(a *action) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -77,6 +80,15 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 			return in.forget(func(other *action) bool { return other.run.Machine == a.run.Machine && ends(other) })
 		}
 		return err
+	})
+}
+
+// isIdle reports whether an action would stop a node that an earlier one has stopped already. Its command would
+// probably fail. The earlier action's undo command starts the node once both faults have ended.
+func (in *Injector) isIdle(a *action) bool {
+	return a.kind.Stops() && slices.ContainsFunc(in.pending, func(earlier *action) bool {
+		isGone := earlier.kind.NeedsBoot() && !a.kind.Has(run.CutsPower)
+		return earlier.run.Machine == a.run.Machine && (isGone || earlier.kind == a.kind)
 	})
 }
 
@@ -105,14 +117,19 @@ func (in *Injector) Toggle(ctx context.Context, number int, active bool) error {
 	if active {
 		return in.Inject(ctx, in.injected[number])
 	}
-	lifted := scenarios.Injection{Kind: run.KindHeal, Undone: []int{number}}
+	return in.heal([]int{number})
+}
+
+// heal undoes the network faults with some numbers, and keeps all others.
+func (in *Injector) heal(numbers []int) error {
+	step := scenarios.Injection{Kind: run.KindHeal, Undone: numbers}
 	for _, a := range in.pending {
-		if a.number != number {
-			lifted.Kept = append(lifted.Kept, in.injected[a.number])
+		if !slices.Contains(numbers, a.number) {
+			step.Kept = append(step.Kept, in.injected[a.number])
 		}
 	}
-	in.handOver(lifted)
-	return in.undo(func(a *action) bool { return a.number == number })
+	in.handOver(step)
+	return in.undo(func(a *action) bool { return slices.Contains(numbers, a.number) })
 }
 
 // Pending reports whether anything is left to undo.

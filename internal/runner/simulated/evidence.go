@@ -32,7 +32,12 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		evidence = s.defectEvidence(now)
 	case fault.Kind.Has(run.SlowsCPU): // it lasts until the slowed computations are over
 		for _, name := range fault.Machines {
-			evidence.Until = max(evidence.Until, s.world.Machine(name).BusyUntil())
+			m := s.world.Machine(name)
+			evidence.Until = max(evidence.Until, m.BusyUntil())
+			if !evidence.HadEffect && hasProgram(m) {
+				evidence.HadEffect = true
+				evidence.Text = name + " ran again during the fault"
+			}
 		}
 	case what != "":
 		count -= now.countBefore

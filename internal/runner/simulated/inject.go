@@ -22,7 +22,7 @@ type injected struct {
 	// longest is the longest delay of a goroutine, and until is when the last delay ends.
 	longest run.Delay
 	until   time.Duration
-	// lifted is set while a flapping cut is lifted.
+	// lifted is set while a flapping cut is lifted, and once it is healed.
 	lifted bool
 	// losses and allLosses describe what a crash did to files; see sim.Losses.
 	losses, allLosses string
@@ -67,7 +67,11 @@ func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 		s.disarm(injection.Number)
 		return 0, err
 	}
+	now.injection.Kept = nil // each step would keep a copy of all faults in force
 	s.cancelCallFaults(injection.Undone)
+	if injection.Kind.Has(run.DegradesLinks | run.HoldsPackets | run.AffectsQueries) {
+		s.degrading = append(s.degrading, injection.Number)
+	}
 	if hit, found := s.callHit(injection); found {
 		return hit.At, nil
 	}
@@ -90,7 +94,6 @@ func (s *Stage) apply(ctx context.Context, now *injected) error {
 		return s.heal(ctx, fault)
 	case fault.Kind.HasOnly(run.BlocksPackets):
 		s.cut(fault)
-		s.cutting = append(s.cutting, fault.Number)
 		return nil
 	case fault.Kind.Has(run.AffectsLinks):
 		for _, link := range fault.Links {

@@ -22,6 +22,9 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	fault := now.injection
 	name := m.Name()
 	kept := fault.KeptOn(name)
+	if isStopped(m, fault.Kind) {
+		return nil
+	}
 	diskFaults := m.Disk().Faults()
 	if fault.Survives != "" {
 		crashing := diskFaults
@@ -138,13 +141,28 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	return nil
 }
 
+// isStopped reports whether a machine is already in a state to which a fault that stops it adds nothing.
+func isStopped(m *sim.Machine, kind run.Kind) bool {
+	switch {
+	case kind.Has(run.CutsPower):
+		return m.Status() == sim.Crashed
+	case kind.HasOnly(run.Kills | run.Terminates):
+		return !hasProgram(m)
+	}
+	return kind.Has(run.Pauses) && m.Status() != sim.Running
+}
+
 // reinject injects the faults again that a step has undone on a machine although they must stay; see Injection.Kept.
 func (s *Stage) reinject(ctx context.Context, kept []scenarios.Injection, m *sim.Machine) error {
 	// The step has not undone these. A disk that is filled again would have new room, and a node must not reload a file
 	// without its defects.
 	const spared = run.Pauses | run.FillsDisk | run.EnablesDefect | run.AtCall
+	latest := map[run.Kind]int{} // each replaces the earlier ones of its kind
 	for _, fault := range kept {
-		if fault.Kind.Has(spared) {
+		latest[fault.Kind] = fault.Number
+	}
+	for _, fault := range kept {
+		if fault.Kind.Has(spared) || fault.Number != latest[fault.Kind] {
 			continue
 		}
 		if err := s.applyToMachine(ctx, &injected{injection: fault}, m); err != nil {
@@ -218,7 +236,8 @@ func (s *Stage) crashWriting(now *injected, m *sim.Machine) error {
 	if s.programs != nil && !s.programs.nodes().system.Server.Is(system.AnyNode) {
 		old = m.Tearable()
 	}
-	for end := s.world.Now() + awaitsWrites; s.world.Now() < end && m.Tearable() <= old; {
+	end := s.world.Now() + awaitsWrites
+	for s.world.Now() < end && m.Status() == sim.Running && m.Tearable() <= old {
 		old = m.Tearable()
 		if err := s.world.Run(time.Millisecond); err != nil {
 			return err

@@ -82,6 +82,9 @@ func (s *Stage) changeMembers(now *injected) error {
 		}
 	}
 	for _, name := range comes {
+		if slices.Contains(now.injection.Down, name) { // it starts when its faults have ended
+			continue
+		}
 		if err := s.world.Machine(name).Restart(); err != nil {
 			return err
 		}

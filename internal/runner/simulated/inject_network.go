@@ -54,21 +54,50 @@ func (s *Stage) setResolver(m *sim.Machine, mode network.ResolverMode) {
 	m.SetResolver(mode)
 }
 
+// linkCut is one way in which a link is cut, and the number of the faults that do so.
+type linkCut struct {
+	manner cutManner
+	faults int
+}
+
+// cutManner holds the parameters of a cut that say which packets it stops, and how.
+type cutManner struct {
+	port                   uint16
+	halfOpen, udp, rejects bool
+}
+
+func mannerOf(cut scenarios.Injection) cutManner {
+	return cutManner{uint16(cut.Port), cut.HalfOpen, cut.UDP, cut.Rejects}
+}
+
+func keyOf(link scenarios.Link) string { return link.From + " " + link.To }
+
 // cut stops packets on the links of a fault.
-func (s *Stage) cut(injection scenarios.Injection) {
-	for _, link := range injection.Links {
-		switch from, to := s.ends(link); {
-		case injection.HalfOpen:
-			s.world.CutDialed(from, to, uint16(injection.Port), injection.Rejects)
-		case injection.UDP:
-			s.world.CutDatagrams(from, to, uint16(injection.Port), injection.Rejects)
-		case injection.Port != 0:
-			s.world.CutPort(from, to, uint16(injection.Port), injection.Rejects)
-		case injection.Rejects:
-			s.world.Reject(from, to)
-		default:
-			s.world.Cut(from, to)
+func (s *Stage) cut(fault scenarios.Injection) {
+	manner := mannerOf(fault)
+	for _, link := range fault.Links {
+		cuts := s.cuts[keyOf(link)]
+		if i := slices.IndexFunc(cuts, func(c linkCut) bool { return c.manner == manner }); i >= 0 {
+			cuts[i].faults++
+		} else {
+			s.cuts[keyOf(link)] = append(cuts, linkCut{manner, 1})
 		}
+		s.cutLink(link, manner)
+	}
+}
+
+func (s *Stage) cutLink(link scenarios.Link, m cutManner) {
+	switch from, to := s.ends(link); {
+	case m.halfOpen:
+		s.world.CutDialed(from, to, m.port, m.rejects)
+	case m.udp:
+		s.world.CutDatagrams(from, to, m.port, m.rejects)
+	case m.port != 0:
+		s.world.CutPort(from, to, m.port, m.rejects)
+	case m.rejects:
+		s.world.Reject(from, to)
+	default:
+		s.world.Cut(from, to)
 	}
 }
 
@@ -76,33 +105,46 @@ func (s *Stage) cut(injection scenarios.Injection) {
 func (s *Stage) Toggle(ctx context.Context, number int, active bool) error {
 	s.resume(ctx)
 	now := s.injected[number]
-	if now == nil || !slices.Contains(s.cutting, number) {
+	if now == nil || !now.injection.Kind.Cuts() {
 		return fmt.Errorf("cannot toggle fault %d: it is not an active cut", number)
 	}
-	now.lifted = !active
-	if active {
+	if !active {
+		s.uncut(now)
+	} else if now.lifted {
+		now.lifted = false
 		s.cut(now.injection)
-		return nil
 	}
-	s.uncut(now.injection)
 	return nil
 }
 
 // uncut lets packets pass on the links of a cut that is lifted or over, except where another cut covers them.
-func (s *Stage) uncut(injection scenarios.Injection) {
-	for _, link := range injection.Links {
-		s.world.Uncut(s.ends(link))
+func (s *Stage) uncut(now *injected) {
+	if now.lifted {
+		return
 	}
-	for _, other := range s.cutting {
-		if !s.injected[other].lifted {
-			s.cut(s.injected[other].injection)
+	now.lifted = true
+	manner := mannerOf(now.injection)
+	for _, link := range now.injection.Links {
+		cuts := s.cuts[keyOf(link)]
+		i := slices.IndexFunc(cuts, func(c linkCut) bool { return c.manner == manner })
+		if i < 0 {
+			continue
+		}
+		if cuts[i].faults--; cuts[i].faults > 0 {
+			continue
+		}
+		cuts = slices.Delete(cuts, i, i+1)
+		s.cuts[keyOf(link)] = cuts
+		s.world.Uncut(s.ends(link)) // it ends all of them
+		for _, other := range cuts {
+			s.cutLink(link, other.manner)
 		}
 	}
 }
 
-// heal undoes all faults of the network, unless the step keeps some.
+// heal undoes all faults of the network, unless the step names one.
 func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
-	if len(step.Kept) > 0 {
+	if step.Undoes != "" {
 		return s.healOnly(ctx, step)
 	}
 	s.world.Heal()
@@ -112,7 +154,8 @@ func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
 		}
 	}
 	s.resetLinks(s.changed...)
-	s.cutting = nil
+	clear(s.cuts)
+	s.degrading = nil
 	s.changed = nil
 	return nil
 }
@@ -131,18 +174,18 @@ func (s *Stage) resetLinks(links ...scenarios.Link) {
 
 // healOnly undoes the network faults that a heal names. What they share with a kept fault gets that fault again.
 func (s *Stage) healOnly(ctx context.Context, heal scenarios.Injection) (err error) {
+	s.degrading = slices.DeleteFunc(s.degrading, func(number int) bool { return slices.Contains(heal.Undone, number) })
 	for _, number := range heal.Undone {
 		switch fault := s.injected[number].injection; {
 		case fault.Kind.Cuts():
-			s.cutting = slices.DeleteFunc(s.cutting, func(other int) bool { return other == number })
-			s.uncut(fault)
+			s.uncut(s.injected[number])
 		case fault.Kind.Has(run.AffectsLinks):
 			for _, link := range fault.Links {
-				err = errors.Join(err, s.restoreLink(link, fault.Kind, heal.Kept))
+				err = errors.Join(err, s.restoreLink(link, fault.Kind))
 			}
 		case fault.Kind.Has(run.AffectsQueries):
 			for _, name := range fault.Machines {
-				err = errors.Join(err, s.restoreResolver(ctx, s.world.Machine(name), heal.KeptOn(name)))
+				err = errors.Join(err, s.restoreResolver(ctx, s.world.Machine(name)))
 			}
 		}
 	}
@@ -150,32 +193,43 @@ func (s *Stage) healOnly(ctx context.Context, heal scenarios.Injection) (err err
 }
 
 // restoreLink ends a fault of a kind on a link, and leaves those that are kept.
-func (s *Stage) restoreLink(link scenarios.Link, kind run.Kind, kept []scenarios.Injection) (err error) {
-	isElsewhere := func(k scenarios.Injection) bool { return !slices.Contains(k.Links, link) }
-	kept = slices.DeleteFunc(slices.Clone(kept), isElsewhere)
+func (s *Stage) restoreLink(link scenarios.Link, kind run.Kind) (err error) {
+	from, to := s.ends(link)
 	if kind.Has(run.HoldsPackets) {
-		if len(scenarios.Having(kept, run.HoldsPackets)) == 0 {
-			s.world.Unclog(s.ends(link))
+		clogs := func(number int) bool {
+			kept := &s.injected[number].injection
+			return kept.Kind.Has(run.HoldsPackets) && slices.Contains(kept.Links, link)
+		}
+		if !slices.ContainsFunc(s.degrading, clogs) {
+			s.world.Unclog(from, to)
 		}
 		return nil
 	}
 	s.resetLinks(link)
-	for _, fault := range scenarios.Having(kept, run.DegradesLinks) {
-		err = errors.Join(err, s.applyToLink(&injected{injection: fault}, link))
+	sound := s.world.Link(from, to)
+	settings := sound
+	for _, number := range s.degrading {
+		if kept := &s.injected[number].injection; slices.Contains(kept.Links, link) && kept.Kind.Has(run.DegradesLinks) {
+			err = errors.Join(err, stage.DegradeLink(&settings, *kept))
+		}
+	}
+	if settings != sound {
+		s.world.SetLink(from, to, settings)
 	}
 	return err
 }
 
 // restoreResolver leaves a machine's DNS queries only to the kept faults.
-func (s *Stage) restoreResolver(ctx context.Context, m *sim.Machine, kept []scenarios.Injection) error {
-	kept = scenarios.Having(kept, run.AffectsQueries)
-	if len(kept) == 0 {
-		m.SetResolver(network.ResolverAnswers)
-		return nil
+func (s *Stage) restoreResolver(ctx context.Context, m *sim.Machine) error {
+	for _, number := range slices.Backward(s.degrading) {
+		switch last := s.injected[number].injection; {
+		case !last.Kind.Has(run.AffectsQueries) || !slices.Contains(last.Machines, m.Name()):
+		case last.Kind.Has(run.FreezesRecords) && m.Resolver() == network.ResolverStale:
+			return nil // it must keep its old records
+		default:
+			return s.applyToMachine(ctx, &injected{injection: last}, m)
+		}
 	}
-	last := kept[len(kept)-1]
-	if last.Kind.Has(run.FreezesRecords) && m.Resolver() == network.ResolverStale {
-		return nil // it must keep its old records
-	}
-	return s.applyToMachine(ctx, &injected{injection: last}, m)
+	m.SetResolver(network.ResolverAnswers)
+	return nil
 }

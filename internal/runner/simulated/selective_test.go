@@ -2,8 +2,6 @@ package simulated_test
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -43,14 +41,10 @@ func TestAFaultEndsWhileAnotherStays(t *testing.T) {
 
 // worldAfter describes the faults that the world has half a second after the start of some steps.
 func worldAfter(t *testing.T, steps string) (state []string) {
-	path := filepath.Join(t.TempDir(), "own.yaml")
-	require.NoError(t, os.WriteFile(path, []byte("plan:\n"+steps), 0o666))
-	read, err := scenarios.ReadFile(path)
-	require.NoError(t, err)
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
 	execution, err := scenarios.Begin(t.Context(), stage,
-		resolved(t, short(read[0].Plan...), 1), run.Folder(t.TempDir()))
+		resolved(t, short(planIn(t, steps)...), 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.NoError(t, execution.To(t.Context(), 500*time.Millisecond))
 	world := stage.World()

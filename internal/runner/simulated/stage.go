@@ -75,9 +75,12 @@ type Stage struct {
 type memory struct {
 	// reported holds, by machine, the boot number of the last exit reported to the recorder.
 	reported map[string]int
-	// changed lists the degraded links. cutting lists the numbers of the cuts in force.
-	changed []scenarios.Link
-	cutting []int
+	// changed lists the degraded links. degrading lists the numbers of the faults in force that degrade or clog links,
+	// or affect DNS queries.
+	changed   []scenarios.Link
+	degrading []int
+	// cuts holds the kinds of cut on each link, by keyOf.
+	cuts map[string][]linkCut
 	// distances lists the links between zones.
 	distances []scenarios.Distance
 	// nodes is the number of nodes, including spares. They are the first machines.
@@ -126,6 +129,7 @@ func New(programs *Programs, options Options) *Stage {
 			armed: map[string][]int{}, injected: map[int]*injected{}, misled: map[string][]string{},
 			installed: map[string]folderCopy{}, backups: map[string]folderCopy{},
 			upgrades: map[string]launch{}, upgraded: map[string]bool{}, delayed: map[string]bool{},
+			cuts: map[string][]linkCut{},
 		},
 	}
 }

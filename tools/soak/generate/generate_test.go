@@ -28,6 +28,7 @@ const files = 900
 var neverWritten = map[string]string{
 	"zone_objectives":             "a missed objective is no alarm",
 	"plan.fault.gap":              "it only abbreviates steps",
+	"plan.fault.turn":             "muster writes it",
 	"load.zones":                  "it only moves clients between the zones",
 	"ignore":                      "the undamaged node must pass every check",
 	"load.variety.basic":          "muster sets it for other registries",

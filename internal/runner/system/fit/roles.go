@@ -34,6 +34,9 @@ func aimed(d system.Description, s scenarios.Scenario) scenarios.Plan {
 
 // allButOne returns the roles that stand for a fault's Followers in a cluster without a leader.
 func allButOne(fault scenarios.Fault, nodes int) []scenarios.Role {
+	if fault.Turn != nil {
+		fault.On = fault.Turn.Of
+	}
 	count := nodes - 1
 	for _, role := range slices.Concat(fault.On, slices.Concat(fault.Sides...)) {
 		switch {
