@@ -56,7 +56,12 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 			(injection.Kind.Has(run.HealsNetwork) || slices.Contains(injection.Machines, a.run.Machine))
 	}
 	if onlyUndoes(injection.Kind) {
-		return in.undo(ends)
+		return in.undo(func(a *action) bool {
+			if a.kind.Has(run.Pauses) && in.isDown(a.run.Machine) { // its undo would fail now, so it follows the start
+				return injection.Kind.Has(run.Boots) && slices.Contains(injection.Machines, a.run.Machine)
+			}
+			return ends(a)
+		})
 	}
 	patient, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
@@ -86,10 +91,14 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 // isIdle reports whether an action would stop a node that an earlier one has stopped already. Its command would
 // probably fail. The earlier action's undo command starts the node once both faults have ended.
 func (in *Injector) isIdle(a *action) bool {
-	return a.kind.Stops() && slices.ContainsFunc(in.pending, func(earlier *action) bool {
-		isGone := earlier.kind.NeedsBoot() && !a.kind.Has(run.CutsPower)
-		return earlier.run.Machine == a.run.Machine && (isGone || earlier.kind == a.kind)
-	})
+	isSame := func(earlier *action) bool { return earlier.run.Machine == a.run.Machine && earlier.kind == a.kind }
+	isGone := in.isDown(a.run.Machine) && !a.kind.Has(run.CutsPower)
+	return a.kind.Stops() && (isGone || slices.ContainsFunc(in.pending, isSame))
+}
+
+// isDown reports whether a pending action has ended a node's program.
+func (in *Injector) isDown(node string) bool {
+	return slices.ContainsFunc(in.pending, func(a *action) bool { return a.run.Machine == node && a.kind.NeedsBoot() })
 }
 
 // handOver leaves an undo command of the faults that a step undoes to a kept fault, if it would end that one too: the

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,6 +98,21 @@ func TestStepsRunTheirCommands(t *testing.T) {
 	}
 	require.NoError(t, b.Journal.Close())
 	require.NoDirExists(t, b.Journal.folder)
+}
+
+func TestNoCommandMeetsANodeThatIsDown(t *testing.T) {
+	b := newBench(t)
+	for _, kind := range []run.Kind{
+		run.KindPause, run.KindPause, run.KindKill, run.KindKill, run.KindPause, run.KindResume, run.KindRestart,
+	} {
+		require.NoError(t, b.inject(on(kind, "n1")))
+	}
+	var verbs []string
+	for _, command := range b.ran {
+		verbs = append(verbs, strings.Fields(command)[0])
+	}
+	require.Equal(t, []string{"stop", "kill", "start", "cont"}, verbs)
+	require.False(t, b.Pending())
 }
 
 func TestToggle(t *testing.T) {
