@@ -95,7 +95,7 @@ func (c *Command) Run(ctx context.Context) error {
 		return exit.Failedf("undecided: the tests passed without %s of --delay; search again with --preempt",
 			words.Counted(c.tally.missedDelays, "delay"))
 	case !c.tally.hasRunTests() && !c.List && !c.OnlyBuilds:
-		return exit.Failedf("undecided: no test has run on a simulated machine; none was selected, or all were left out")
+		return exit.Failedf("undecided: no test has run; none was selected, or all were left out")
 	}
 	return nil
 }
