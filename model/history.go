@@ -236,7 +236,7 @@ type Record struct {
 	// of a listed instance. Figures count them, but no property judges them.
 	Skipped []Instance `json:"skipped,omitempty"`
 	// Unchanged are the other services that the node listed, when it answered an Observe, as it had in its last answer
-	// to this client. Each stands for a poll with that answer.
+	// to this client. Each stands for a poll with that answer. Only the histories of earlier releases have them.
 	Unchanged []Service `json:"unchanged,omitempty"`
 	// Filter is the argument of Select, present at Invoke, and of Subscribed.
 	Filter Filter `json:"filter,omitzero"`

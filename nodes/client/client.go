@@ -136,16 +136,12 @@ type request struct {
 	prefix string
 	// body, if not empty, is sent as JSON.
 	body string
-	// header holds further lines of the header, with their line ends.
-	header string
 	// raw is set if path is complete with its query, and body is a form.
 	raw bool
 	// write is set if the request may change something.
 	write bool
 	// accept parses and validates the body of a 2xx response.
 	accept func(body []byte) error
-	// acceptHeader, if not nil, gets the header of a response that accept has found valid.
-	acceptHeader func(http.Header)
 }
 
 // call sends a request along a route.
@@ -214,9 +210,6 @@ func (c *Client) sendWith(ctx context.Context, node int, r request, token string
 		switch answer.Err = r.accept(body); {
 		case answer.Err == nil:
 			answer.Outcome = model.OK
-			if r.acceptHeader != nil {
-				r.acceptHeader(got.header)
-			}
 		case errors.Is(answer.Err, ErrNotRegistered):
 			answer.Outcome = model.Fail
 		default:

@@ -66,7 +66,6 @@ type connection struct {
 type reply struct {
 	// status is 0 if no complete header arrived. Otherwise err is that of reading the body.
 	status int
-	header http.Header
 	body   []byte
 	err    error
 	// How far the request got: it had a connection, a byte of it was sent, and a byte of a response arrived.
@@ -258,8 +257,7 @@ func readReply(reader *bufio.Reader, method string) reply {
 			body, err := readBody(response)
 			complete := err == nil && len(body) <= answerLimit && reader.Buffered() == 0
 			return reply{
-				begun: true, status: response.StatusCode, header: response.Header, body: body, err: err,
-				keepAlive: complete && !response.Close,
+				begun: true, status: response.StatusCode, body: body, err: err, keepAlive: complete && !response.Close,
 			}
 		}
 	}

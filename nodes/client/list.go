@@ -21,11 +21,6 @@ import (
 func (c *Client) List(
 	ctx context.Context, route Route, service model.Service, read model.ReadMode,
 ) ([]model.Instance, Answer) {
-	listing, answer := c.list(ctx, route, service, listParameters(service, read))
-	return listing.Instances, answer
-}
-
-func listParameters(service model.Service, read model.ReadMode) url.Values {
 	parameters := url.Values{
 		"namespaceId": {service.Namespace},
 		"serviceName": {service.GroupedName()},
@@ -34,7 +29,8 @@ func listParameters(service model.Service, read model.ReadMode) url.Values {
 	if read != "" {
 		parameters.Set("read", string(read))
 	}
-	return parameters
+	listing, answer := c.list(ctx, route, service, parameters)
+	return listing.Instances, answer
 }
 
 // Select is like List for a local read of the instances that match a filter.
@@ -75,19 +71,15 @@ func (c *Client) list(
 	ctx context.Context, route Route, service model.Service, parameters url.Values,
 ) (Listing, Answer) {
 	var listing Listing
-	answer := c.call(ctx, route, c.listRequest(service, parameters, &listing))
-	return listing, answer
-}
-
-// listRequest returns a request that stores the answer in listing.
-func (c *Client) listRequest(service model.Service, parameters url.Values, listing *Listing) request {
-	return c.versionedList(service, request{
+	r := request{
 		method: http.MethodGet, path: "/instance/list", parameters: parameters,
 		accept: func(body []byte) (err error) {
-			*listing, err = ParseListing(body, service)
+			listing, err = ParseListing(body, service)
 			return err
 		},
-	})
+	}
+	answer := c.call(ctx, route, c.versionedList(service, r))
+	return listing, answer
 }
 
 // Listing is a service as a registry lists it, in an answer or in a push (api/naming/pojo/ServiceInfo.java).

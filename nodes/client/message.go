@@ -25,13 +25,13 @@ func (c *Client) message(host string, r request, token string) ([]byte, error) {
 		target = checked.URL.RequestURI()
 	}
 	const headerSize = 192 // enough for the usual ones
-	message := make([]byte, 0, len(target)+headerSize+len(r.header)+len(content))
+	message := make([]byte, 0, len(target)+headerSize+len(content))
 	add := func(parts ...string) {
 		for _, part := range parts {
 			message = append(message, part...)
 		}
 	}
-	add(r.method, " ", target, " HTTP/1.1\r\nHost: ", host, "\r\nUser-Agent: ", c.agent, "\r\n", r.header)
+	add(r.method, " ", target, " HTTP/1.1\r\nHost: ", host, "\r\nUser-Agent: ", c.agent, "\r\n")
 	expectsBody := r.method == http.MethodPost || r.method == http.MethodPut || r.method == http.MethodPatch
 	if expectsBody || content != "" {
 		add("Content-Length: ", strconv.Itoa(len(content)), "\r\n")

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"muster/model"
@@ -39,28 +38,6 @@ type View struct {
 
 	encodeOnce   sync.Once
 	encodedBytes []byte
-	// plainDigest caches the Digest of a service without metadata. It is 0 until then.
-	plainDigest atomic.Uint64
-}
-
-// Digest returns the model.Digest of the answer to a query without a filter.
-func (v *View) Digest(metadata *ServiceMetadata) uint64 {
-	if cached := v.plainDigest.Load(); cached != 0 && metadata == nil {
-		return cached
-	}
-	hosts, _ := v.Select(Selection{}, metadata)
-	list := make([]model.Instance, len(hosts))
-	for i, h := range hosts {
-		list[i] = model.Instance{
-			IP: h.IP, Port: h.Port, Cluster: h.Cluster, Weight: h.Weight, Healthy: h.Healthy, Enabled: h.Enabled,
-			Ephemeral: h.Ephemeral, Metadata: h.Metadata,
-		}
-	}
-	digest := model.Digest(list)
-	if metadata == nil {
-		v.plainDigest.Store(digest)
-	}
-	return digest
 }
 
 // Encoded calls encode once and caches the result, so all callers must use the same encoding. The result must not be

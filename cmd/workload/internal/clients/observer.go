@@ -7,10 +7,10 @@ import (
 
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
-	"muster/nodes/client"
 )
 
-// observer polls all services at one node, so that checkers can follow that node's view.
+// observer polls all services at one node, so that checkers can follow that node's view. It asks for each list as a
+// client does. A server's claim that a list is unchanged never replaces a poll, since that server is under test.
 type observer struct {
 	*worker.Worker
 	ephemeral, persistent []model.Service
@@ -21,9 +21,6 @@ type observer struct {
 	// listsCalls is set once those are among its own. rounds counts the rounds so far.
 	listsCalls bool
 	rounds     int
-	// hasDigests is cleared once the node is known to have none. digests holds that of each last answer.
-	hasDigests bool
-	digests    map[listOf]uint64
 }
 
 // idleRounds is the number of rounds in which an observer lists an idle service of the roll calls once.
@@ -38,7 +35,7 @@ func (r *roster) joinObservers(ephemeral, persistent []model.Service, calls *rol
 		turn := r.Load.ObserveInterval * time.Duration(w.Preferred) / time.Duration(len(w.Nodes))
 		return &observer{
 			Worker: w, ephemeral: ephemeral, persistent: persistent, load: r.Load, first: r.Load.WarmUp + turn,
-			calls: calls, hasDigests: w.Driven == nil && !w.OnlyGRPC(), digests: map[listOf]uint64{},
+			calls: calls,
 		}, nil
 	})
 }
@@ -69,26 +66,14 @@ func (o *observer) observeKind(ctx context.Context, services []model.Service, ep
 	if o.listsCalls && o.rounds%idleRounds != 0 {
 		due = slices.DeleteFunc(slices.Clone(due), o.calls.isIdle)
 	}
-	if o.hasDigests && len(due) > 0 {
-		return o.observeByDigests(ctx, due, ephemeral)
-	}
-	return o.observeEach(ctx, due, ephemeral)
-}
-
-// observeEach polls services one by one, and reports whether the node has answered.
-func (o *observer) observeEach(ctx context.Context, due []model.Service, ephemeral bool) bool {
 	for _, service := range due {
 		answer := o.Ask(ctx, o.Preferred, model.Record{Call: model.Observe, Service: service, Ephemeral: ephemeral})
-		if isSilent(ctx, answer) {
+		isSilent := answer.Outcome != model.OK && answer.Status == 0
+		if isSilent || ctx.Err() != nil {
 			return false
 		}
 	}
 	return true
-}
-
-// isSilent reports whether a poll got no answer at all.
-func isSilent(ctx context.Context, answer client.Answer) bool {
-	return ctx.Err() != nil || answer.Outcome != model.OK && answer.Status == 0
 }
 
 // periodic is a client that does one thing at an interval, from a time after the start on.

@@ -44,7 +44,7 @@ func (r *Recorder) Invoke(node int, operation model.Record) (complete func(model
 			Client: r.Name, Op: number, Phase: answer.Outcome, Call: operation.Call, Node: r.Nodes[answer.Node],
 			Service: operation.Service, Ephemeral: operation.Ephemeral, Status: answer.Status,
 			Instances: results.Instances, Settings: results.Settings, Names: results.Names, Data: results.Data,
-			Skipped: results.Skipped, Unchanged: results.Unchanged,
+			Skipped: results.Skipped,
 		}
 		if answer.Err != nil {
 			completed.Error = answer.Err.Error()
