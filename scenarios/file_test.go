@@ -297,7 +297,7 @@ expect: {kept: holds}
 	const fault, load = "kind: pause, on: [any]", "timeout: 1s"
 	for _, c := range []struct{ old, new, want string }{
 		{"nodes: 3", "nodes: 100", ""},
-		{"lasts: 1h", "lasts: 300h", ""},
+		{"lasts: 1h", "lasts: 250h", ""},
 		{"lasts: 1h", "lasts: 600h", "for its history, 79% of that because of this field; the limit is 4 GiB"},
 		{"nodes: 3", "nodes: 100000", "line 4, column 18: cluster.nodes: nodes must be at most 100, got 100000"},
 		{"nodes: 3", "nodes: 3, spares: 98", "nodes and spares together must be at most 100, got 101"},

@@ -76,7 +76,7 @@ const (
 	// A call and an instance in a list, in the history's file.
 	callBytes, listedBytes = 520, 140
 	// The same in memory while the run is judged, and a second in which a subscriber holds a list.
-	callMemory, listedMemory, sampleMemory = 3500, 200, 3000
+	callMemory, listedMemory, sampleMemory = 4200, 200, 6000
 	// A client on its machine, and its connections at the nodes.
 	httpClient, httpServed = 110 << 10, 100 << 10
 	grpcClient, grpcServed = 230 << 10, 200 << 10
