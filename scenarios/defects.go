@@ -113,6 +113,12 @@ func listedDefects() []Defect {
 			"minority-down: spread",
 		},
 		{
+			"distro/snapshotWithoutConnections",
+			"a node that starts does not load its peers' gRPC clients, and lacks them until they are verified",
+			ofNacos,
+			"the tests of nodes/distro",
+		},
+		{
 			"distro/snapshotOverNative",
 			"a peer's snapshot at start-up overwrites newer writes of this node's own clients",
 			ofNacos,

@@ -11,16 +11,16 @@ import (
 )
 
 func TestEachSwitchOfAReleaseIsADefect(t *testing.T) {
-	var unfixed []string
+	var behaviours []string
 	for _, s := range nacosrelease.Switches() {
 		defect, err := scenarios.FindDefect(s.Name)
 		assert.NoError(t, err)
 		assert.True(t, strings.HasPrefix(defect.Source, s.Releases()), s.Name)
-		if s.Fixed == "" {
-			unfixed = append(unfixed, s.Name)
+		if !s.IsDefect() {
+			behaviours = append(behaviours, s.Name)
 		}
 	}
-	assert.ElementsMatch(t, scenarios.NacosSwitches(), unfixed)
+	assert.ElementsMatch(t, scenarios.NacosSwitches(), behaviours)
 }
 
 func TestTheEnvironmentOfARelease(t *testing.T) {

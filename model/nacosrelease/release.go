@@ -13,14 +13,21 @@ import (
 )
 
 // Release is one of the releases whose source was compared with [Switches], such as "2.2.3". The empty one stands for
-// the imitation that names no release: the behaviours of Nacos 2.5, and no defect.
+// the imitation that names no release: the behaviours of Nacos 2.5.1, and no defect.
 type Release string
 
 // series lists the known releases: each minor version, with its last patch.
 var series = []struct {
 	minor     string
 	lastPatch int
-}{{"1.4", 8}, {"2.0", 4}, {"2.1", 2}, {"2.2", 4}, {"2.3", 2}, {"2.4", 3}, {"2.5", 1}, {"3.0", 3}}
+}{
+	{"1.4", 8},
+	{"2.0", 4}, {"2.1", 2}, {"2.2", 4}, {"2.3", 2}, {"2.4", 3}, {"2.5", 5},
+	{"3.0", 3}, {"3.1", 2}, {"3.2", 4}, {"3.3", 2},
+}
+
+// measured is the release whose behaviours the node imitates if no release is named.
+const measured Release = "2.5.1"
 
 // All returns the known releases, the oldest first.
 func All() (all []Release) {
@@ -77,6 +84,10 @@ func (r Release) isBefore(other Release) bool {
 	return semver.Compare("v"+string(r), "v"+string(other)) < 0
 }
 
+func (r Release) isInSeriesOf(other Release) bool {
+	return semver.MajorMinor("v"+string(r)) == semver.MajorMinor("v"+string(other))
+}
+
 // IsFirstGeneration reports whether it is a release of Nacos 1, which has another data model and no gRPC.
 func (r Release) IsFirstGeneration() bool { return strings.HasPrefix(string(r), "1.") }
 
@@ -94,10 +105,10 @@ func (r Release) Name(profile string) string {
 // Flag returns the flag that makes muster's node imitate the release.
 func (r Release) Flag() string { return strings.TrimSuffix("--as-nacos="+string(r), "=") }
 
-// Defects returns the server's defects that the release has, and that Nacos 2.5 has not.
+// Defects returns the server's defects that the release has, and that Nacos 2.5.1 has not.
 func (r Release) Defects() (names []string) {
 	for _, s := range Switches() {
-		if s.Fixed != "" && !s.OfClient && r != "" && s.includes(r) {
+		if s.IsDefect() && !s.OfClient && r != "" && s.includes(r) {
 			names = append(names, s.Name)
 		}
 	}

@@ -12,6 +12,8 @@ type Switch struct {
 	// First is the first release that has it, or empty if even the oldest known one does. Fixed is the first release
 	// without it, or empty if all later ones have it.
 	First, Fixed Release
+	// Backported, if not empty, is the release from which on a series before that of First has it too.
+	Backported Release
 	// Source names the classes, the commits and the reports of alibaba/nacos that show it. The classes and the commits
 	// were compared with the tag of each known release.
 	Source string
@@ -39,22 +41,33 @@ func Find(name string) (_ Switch, found bool) {
 // Switches returns all switches. The caller must not change them.
 func Switches() []Switch { return switches }
 
+// IsDefect reports whether only the imitation of a named release can have it. Otherwise it is a behaviour.
+func (s Switch) IsDefect() bool { return !s.includes(measured) }
+
 func (s Switch) includes(r Release) bool {
-	hasBegun := s.First == "" || !r.isBefore(s.First)
+	isBackported := r.isInSeriesOf(s.Backported) && !r.isBefore(s.Backported)
+	hasBegun := s.First == "" || !r.isBefore(s.First) || isBackported
 	return hasBegun && (s.Fixed == "" || r.isBefore(s.Fixed))
 }
 
 // Releases describes the known releases that have it: "Nacos 2.2.0 to 2.2.4".
 func (s Switch) Releases() string {
-	having := slices.DeleteFunc(All(), func(r Release) bool { return !s.includes(r) })
+	var ranges []string
+	all := All()
+	for i, r := range all {
+		switch {
+		case !s.includes(r):
+		case i == 0 || !s.includes(all[i-1]):
+			ranges = append(ranges, string(r))
+		case i == len(all)-1 || !s.includes(all[i+1]):
+			ranges[len(ranges)-1] += " to " + string(r)
+		}
+	}
 	text := "Nacos "
 	if s.OfClient {
 		text = "Nacos's client "
 	}
-	text += string(having[0])
-	if len(having) > 1 {
-		text += " to " + string(having[len(having)-1])
-	}
+	text += strings.Join(ranges, " and ")
 	if s.Assumed != "" {
 		text += " (assumed for " + s.Assumed + ")"
 	}
@@ -87,7 +100,7 @@ var (
 )
 
 var switches = []Switch{
-	// Defects that a release has fixed.
+	// Defects.
 	{Name: "connected/neverRedo", First: "2.0.0", Fixed: "2.0.3", OfClient: true,
 		Source: "alibaba/nacos#6384, fixed by fca259fd38; also nacos-sdk-go#587",
 		Rarer:  "if its one attempt fails"},
@@ -102,6 +115,9 @@ var switches = []Switch{
 		Rarer:    "until the dead peer is marked down"},
 	{Name: "distro/removalIgnored", Fixed: "1.4.2",
 		Source: "for a whole list that a verification lacks, alibaba/nacos#4829, fixed by 00032676e9"},
+	{Name: "distro/snapshotWithoutConnections", First: "3.3.0", Backported: "2.5.5",
+		Source:   "the fix of alibaba/nacos#15857, from 16e3fabb02 and c86ad06ac0",
+		Settings: []string{"nacos.core.protocol.distro.data.verify.intervalMs"}},
 	{Name: "liveness/checkEverybody", First: "2.0.0", Fixed: "2.0.1",
 		Source: "alibaba/nacos#5169, fixed by db49388f62", Settings: instanceExpiry,
 		Rarer: "while verifications fail"},
@@ -144,7 +160,8 @@ var switches = []Switch{
 	{Name: "distro/offersNothing", Assumed: firstGeneration, Source: "DistroClientDataProcessor.getVerifyData"},
 	{Name: "distro/snapshotOverNative", Assumed: firstGeneration,
 		Source:   "DistroClientDataProcessor.processSnapshot, alibaba/nacos#15857",
-		Settings: []string{"nacos.naming.data.warmup"}},
+		Settings: []string{"nacos.naming.data.warmup"},
+		Note:     "In 2.5.5, and from 3.3.0 on, it affects only the clients that use HTTP."},
 	{Name: "distro/syncsOnlyOwn", First: "2.0.0", Source: "DistroClientDataProcessor"},
 	{Name: "distro/verifyRenews", First: "2.0.0",
 		Source:   "EphemeralIpPortClientManager.verifyClient",
@@ -167,17 +184,18 @@ var switches = []Switch{
 		Source: "in 2.5.0, a restart took 9 to 11 s on an idle host, and loaded its snapshot half-way"},
 	{Name: "registry/capsLeases", First: "2.0.3",
 		Source: "EphemeralIpPortClientManager, from a5cc7178fc", Settings: clientExpiry},
-	{Name: "registry/overridesEndWithConnection", First: "2.0.0",
-		Source: "NamingMetadataManager, alibaba/nacos#11890", Settings: metadataExpiry,
-		Note: "A later fix is alibaba/nacos#15691."},
+	{Name: "registry/overridesEndWithConnection", First: "2.0.0", Fixed: "3.3.0",
+		Source: "NamingMetadataManager, alibaba/nacos#11890, fixed by f286262d58", Settings: metadataExpiry},
 	{Name: "registry/tasksByWallClock", Assumed: firstGeneration, Source: "AbstractDelayTask"},
 
 	// Behaviours of health checks and of the HTTP API.
 	{Name: "openapi/refusesForwarded", Source: "DistroFilter, alibaba/nacos#5020 and #10808"},
-	{Name: "openapi/refusesHealth", First: "2.0.4", Source: "HealthOperatorV2Impl, alibaba/nacos#14600"},
+	{Name: "openapi/refusesHealth", First: "2.0.4", Fixed: "3.2.0",
+		Source: "HealthOperatorV2Impl, alibaba/nacos#14600, fixed by 35c58e65c1"},
 	{Name: "openapi/skipsUnknownAddress", Assumed: firstGeneration,
 		Source: "InstanceOperatorClientImpl.removeInstance, DistroFilter"},
-	{Name: "openapi/versionTwoStaysLocal", First: "2.0.4", Source: "NamingConfig, alibaba/nacos#14992"},
+	{Name: "openapi/versionTwoStaysLocal", First: "2.0.4", Fixed: "3.2.2",
+		Source: "NamingConfig, alibaba/nacos#14992, fixed for version 3 by 27a14fb47a; 3.2.0 has removed version 2"},
 	{Name: "probe/countsPerRegistration", First: "2.0.0", Source: "IpPortBasedClient"},
 	{Name: "registry/healthOverwrites", First: "2.0.0", Source: "PersistentHealthStatusSynchronizer"},
 }

@@ -189,6 +189,28 @@ func TestSnapshotComesInPages(t *testing.T) {
 	})
 }
 
+func TestSnapshotWithoutConnectionsLeavesThemToTheVerification(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		enable(t, SnapshotWithoutConnections)
+		c := newCluster(t, "a:1")
+		synctest.Wait()
+		beating, connection := owned("a:1", 1), registry.Connection{ID: "1_10.1.0.1_1000"}
+		c.register("a:1", beating)
+		c.nodes["a:1"].registry.Connect(connection)
+		require.NoError(t, c.nodes["a:1"].registry.PublishConnected(connection.ID, orders, owned("b:2", 1)))
+		time.Sleep(2 * time.Second)
+		n := c.start("b:2")
+		synctest.Wait()
+		_, hasBeating := n.registry.Published(orders, registry.ClientID(beating.IP, beating.Port, true))
+		require.True(t, hasBeating)
+		_, hasConnected := n.registry.Published(orders, connection.ID)
+		require.False(t, hasConnected)
+		time.Sleep(12 * time.Second)
+		_, hasConnected = n.registry.Published(orders, connection.ID)
+		require.True(t, hasConnected)
+	})
+}
+
 // Connections that have published nothing are skipped, however many there are; the clients after them are sent.
 func TestSnapshotContinuesAfterIdleConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -55,7 +55,7 @@ func TestWhatSelectsTheImitatedRelease(t *testing.T) {
 		"a series":    {as(Variant{}), "2.1", "", "2.1.2 nacos2", "imitated: Nacos 2.1.2"},
 		"Nacos 1":     {as(Variant{}), "1.4.1", "", "1.4.1 nacos1", "imitated: Nacos 1.4.1"},
 		"no tag":      {as(Variant{}), "", "", " nacos2", "its tag names none; muster imitates Nacos 2.5"},
-		"a later one": {as(Variant{}), "3.2.1", "", "3.0.3 nacos2", "3.2.1 of the file (muster knows nothing about"},
+		"a later one": {as(Variant{}), "3.4.1", "", "3.3.2 nacos2", "3.4.1 of the file (muster knows nothing about"},
 		"the flag": {as(Variant{NacosRelease: "2.3.0"}), "2.2.3", "", "2.3.0 nacos2",
 			"not applied: Nacos 2.2.3 of the file (muster imitates Nacos 2.3.0, as you asked)"},
 		"the scenario": {Spec{}, "2.2.3", "2.4", "2.4.3 nacos2", "(muster imitates Nacos 2.4.3, as you asked)"},
