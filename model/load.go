@@ -52,6 +52,11 @@ type Load struct {
 	EphemeralReadModes []ReadMode `json:"ephemeral_read_modes,omitempty"`
 	// Timeout limits each request. The outcome of a write that times out is unknown.
 	Timeout time.Duration `json:"timeout_ns"`
+	// ConnectTimeout, if not 0, limits how much of that time a client of Nacos's HTTP API waits for a new connection.
+	ConnectTimeout time.Duration `json:"connect_timeout_ns,omitempty"`
+	// RandomNodes makes each ephemeral client, persistent client and provider choose a node at random after each write
+	// or heartbeat, unless it uses gRPC. Otherwise a client stays with a node until that fails; see Variety.Roaming.
+	RandomNodes bool `json:"random_nodes,omitempty"`
 	// BeatInterval is the time between heartbeats. Nacos's clients use 5 s.
 	BeatInterval time.Duration `json:"beat_interval_ns" key:"heartbeat_interval"`
 	// HeartbeatPhase, if not 0, spreads the ephemeral clients' heartbeats evenly over their interval. The first client
@@ -272,6 +277,7 @@ func (l Load) Validate() error {
 		{"observe_interval", l.ObserveInterval}, {"warm_up", l.WarmUp}, {"stop", l.Stop},
 		{"watch_for", l.WatchFor}, {"compact_interval", l.CompactInterval}, {"lockstep", l.Lockstep},
 		{"failover_probe", l.FailoverProbe}, {"heartbeat_phase", l.HeartbeatPhase}, {"watch_wait", l.WatchWait},
+		{"connect_timeout", l.ConnectTimeout},
 	} {
 		if span.time < 0 {
 			wrong.add(span.name, "%s_ns is %v; it must be 0 or more", span.name, span.time)

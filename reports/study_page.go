@@ -76,6 +76,9 @@ func (s study) show(linkOf func(Result) string) shownStudy {
 	if note := s.phaseNote(); note != "" {
 		shown.Notes = append(shown.Notes, words.Capitalized(note)+".")
 	}
+	if caveat := imitationLines(s.results()); caveat != "" {
+		shown.Notes = append(shown.Notes, strings.Join(strings.Fields(caveat), " ")+".")
+	}
 	columns, zero := s.columns()
 	if len(zero) > 0 {
 		shown.Notes = append(shown.Notes, words.Capitalized(noteOn(zero, alwaysZero))+".")

@@ -32,7 +32,7 @@ func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err err
 		}
 		answers += escaped(answer) + "\n"
 	}
-	out.WriteString(commonNotes(results))
+	out.WriteString(commonNotes(results) + imitationLines(results))
 	_, err = io.WriteString(w, out.String())
 	return answers, err
 }

@@ -43,7 +43,7 @@ type open struct {
 // systemDefaults are the fields whose defaults another system may not allow.
 var systemDefaults = [...]string{
 	"load.persistent_clients", "load.read_modes", "load.heartbeat_interval", "load.subscribers", "load.variety",
-	"cluster.start_within",
+	"cluster.start_within", "load.timeout", "load.connect_timeout", "load.random_nodes", "load.variety.roaming",
 }
 
 // IsDefault reports whether muster, and not the user, chose a field such as "expect" or "load.read_modes". That is true
@@ -121,6 +121,17 @@ func (s Scenario) WithBounds(bounds history.Bounds) Scenario {
 		}
 	}
 	return after
+}
+
+// WithTimeout returns the scenario with another timeout of its clients. The end of a scenario from the catalog moves
+// with it. The times that a file leaves open move at the next [Scenario.WithDefaultsFor].
+func (s Scenario) WithTimeout(timeout time.Duration) Scenario {
+	after := s
+	after.Load.Timeout = timeout
+	if s.IsBuiltIn() && !s.followsSchedule() {
+		after.Lasts += max(0, timeout-s.Load.Timeout)
+	}
+	return after.Rescheduled(s)
 }
 
 // fillDefaults gives a scenario the defaults of the fields that its file does not set, except the name. given reports

@@ -34,6 +34,8 @@ type Config struct {
 	Absent func(node int) bool
 	// Timeout limits one request to one node, from dialing to the last byte. With failover it applies per node.
 	Timeout time.Duration
+	// ConnectTimeout, if not 0, limits a dial to less than Timeout.
+	ConnectTimeout time.Duration
 	// UserAgent defaults to that of Nacos's 1.x Java client.
 	UserAgent string
 	// Dial opens connections. The default is plain TCP. Its context has the values of the request that needs the
@@ -63,11 +65,13 @@ type Client struct {
 	nodes   []*endpoint
 	absent  func(node int) bool
 	timeout time.Duration
-	agent   string
-	api     int
-	onlyV3  bool
-	rewrite func(method, path string, parameters url.Values) bool
-	session *login.Session
+	// connectTimeout is at most timeout.
+	connectTimeout time.Duration
+	agent          string
+	api            int
+	onlyV3         bool
+	rewrite        func(method, path string, parameters url.Values) bool
+	session        *login.Session
 }
 
 // New returns a client; it connects when it is first used.
@@ -79,6 +83,7 @@ func New(config Config) (*Client, error) {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
 	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
+	c.connectTimeout = min(cmp.Or(config.ConnectTimeout, c.timeout), c.timeout)
 	c.absent, c.rewrite = config.Absent, config.Rewrite
 	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
 		return nil, fmt.Errorf("API version %d: must be 1, 2 or 3", config.API)
@@ -230,5 +235,5 @@ func (c *Client) explain(parent context.Context, connected bool, err error) erro
 	case connected:
 		return fmt.Errorf("no answer within %v: %w", c.timeout, context.DeadlineExceeded)
 	}
-	return fmt.Errorf("no connection within %v: %w", c.timeout, context.DeadlineExceeded)
+	return fmt.Errorf("no connection within %v: %w", c.connectTimeout, context.DeadlineExceeded)
 }

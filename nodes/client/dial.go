@@ -51,6 +51,11 @@ func (config *Config) connect(ctx context.Context, address string) (net.Conn, er
 
 // dial opens a plain connection.
 func (config *Config) dial(ctx context.Context, address string) (net.Conn, error) {
+	if config.ConnectTimeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, config.ConnectTimeout)
+		defer cancel()
+	}
 	if config.Dial == nil {
 		// The SDKs send no TCP keep-alives either: a dead connection shows when the next request times out.
 		return (&net.Dialer{KeepAlive: -1}).DialContext(ctx, "tcp", address)

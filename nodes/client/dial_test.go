@@ -72,3 +72,20 @@ func TestTheNamesOfANode(t *testing.T) {
 		})
 	}
 }
+
+func TestConnectTimeoutEndsADialBeforeTheTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := client.New(client.Config{
+			Nodes: []string{"http://192.0.2.1:8848"}, Timeout: 50 * time.Second, ConnectTimeout: 3 * time.Second,
+			Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			},
+		})
+		require.NoError(t, err)
+		began := time.Now()
+		_, answer := c.List(t.Context(), client.Only(0), model.Service{Name: "orders"}, model.ReadLocal)
+		require.ErrorContains(t, answer.Err, "no connection within 3s")
+		require.Equal(t, 3*time.Second, time.Since(began))
+	})
+}

@@ -1,11 +1,16 @@
 package main
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/system/fit"
+	"muster/internal/runner/system/source"
+	"muster/registries/nacos"
+	"muster/scenarios"
 )
 
 func TestPredictionTable(t *testing.T) {
@@ -37,5 +42,27 @@ func TestPredictionTable(t *testing.T) {
 		"only the simulator shows | 1 |", "agree | 3 of 6 (50 %) |", "within 25 % | 1 of 2 (50 %) |",
 	} {
 		require.Contains(t, text, row)
+	}
+}
+
+// --as-nacos has other defaults for the clients than a run on real Nacos, so the scenarios must choose their own.
+func TestBothSidesOfThePredictionHaveTheSameClients(t *testing.T) {
+	files, err := filepath.Glob("prediction/*.yaml")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		written, err := scenarios.ReadFile(file)
+		require.NoError(t, err)
+		var clients []nacos.Client
+		for _, spec := range []source.Spec{{Registry: "nacos", Live: true}, {Variant: source.Variant{AsNacos: true}}} {
+			resolved, err := spec.Resolve()
+			require.NoError(t, err)
+			fitted, _, err := fit.Adapt(resolved.Description, written[0])
+			require.NoError(t, err)
+			l := fitted.Load
+			clients = append(clients,
+				nacos.Client{Timeout: l.Timeout, ConnectTimeout: l.ConnectTimeout, RandomNodes: l.RandomNodes})
+		}
+		require.Equal(t, clients[0], clients[1], file)
 	}
 }

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -17,6 +18,9 @@ const ownerPatience = time.Second
 // force, or for the wait behind a failing link.
 func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.Timeout
+	if o.Completed.Phase == model.Fail && !g.timedOut(o, took, timeout) { // it may have got no connection
+		timeout = min(timeout, cmp.Or(g.Load.ConnectTimeout, timeout))
+	}
 	if history.PollsOneNode(o) {
 		timeout = min(timeout, g.Load.ObserveInterval)
 	}

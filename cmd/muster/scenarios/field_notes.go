@@ -213,8 +213,9 @@ var notes = withObjectives(map[string]note{
 	"load.ephemeral_read_modes": {values: spelled(model.ReadLinearizable, model.ReadLeader, model.ReadLocal),
 		says: "Replaces `read_modes` for ephemeral services. In a complete file without objectives, the default is " +
 			"`local`. Nacos's protocols have no other mode for them."},
-	"load.timeout": {usual: "3s; longer with a slow link or distant zones", positive: true,
-		says: "The time limit of each request. The outcome of a write that times out is unknown."},
+	"load.timeout": {usual: "3s; longer with a slow link or distant zones; as Nacos, 50s over HTTP and 3s over gRPC",
+		positive: true,
+		says:     "The time limit of each request. The outcome of a write that times out is unknown."},
 	"load.lease": {says: "How long ephemeral clients ask to stay registered after a heartbeat, in whole seconds: the " +
 		"TTL or session timeout, or Nacos's `preserved.ip.delete.timeout`. The default is " +
 		"[the registry's](registries.md#servers)."},
@@ -235,6 +236,11 @@ var notes = withObjectives(map[string]note{
 	"load.etcd.keepalives":        withDefault("Clients ping idle connections, and close silent ones.", true),
 	"load.etcd.keepalive_time":    withDefault("The idle time before a ping, 10s or more.", model.DefaultKeepalive),
 	"load.etcd.keepalive_timeout": withDefault("How long a client waits for the answer.", model.DefaultKeepalive),
+	"load.connect_timeout": {usual: "`timeout`; as Nacos over HTTP, at most 3s",
+		says: "How long a client of Nacos's HTTP API waits for a new connection, within `timeout`."},
+	"load.random_nodes": {usual: "false; as Nacos over HTTP, true unless `variety.roaming` is given",
+		says: "Clients without a connection or a session choose a node at random after each write or heartbeat. " +
+			"Otherwise they stay with a node until it fails."},
 	"load.heartbeat_interval": {usual: "5s, but at most a third of `unhealthy_after` or `lease`",
 		says: "The time between heartbeats; Nacos's clients use 5s. Ephemeral clients need it.",
 	},

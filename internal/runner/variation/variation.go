@@ -40,7 +40,7 @@ func (a Axes) Prepare(
 }
 
 // Expand returns each chosen scenario once for each combination of values, not yet fitted to the system. Without an
-// axis, it returns chosen. It writes to log which names it takes for settings.
+// axis, it returns chosen. It writes to log which names it takes for settings, and which releases it leaves out.
 func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Writer) ([]scenarios.Scenario, error) {
 	if !a.Given() {
 		return chosen, nil
@@ -57,7 +57,7 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 	}
 	var all []scenarios.Scenario
 	var unvaried []string
-	firstLog := log
+	var notes []string
 	for _, s := range chosen {
 		_, isFamily := s.Family()
 		if s.IsImplied && (isFamily || fit.Skips(resolved.Description, s) != "") {
@@ -67,10 +67,12 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 		if isFamily {
 			return nil, fmt.Errorf("--vary cannot change %s, which is a family of runs; name a scenario", s.Name)
 		}
-		if len(all) > 0 {
-			log = io.Discard
-		}
-		varied, err := a.expand(resolved, s, log)
+		varied, err := a.expand(resolved, s, func(note string) {
+			if !slices.Contains(notes, note) {
+				notes = append(notes, note)
+				fmt.Fprintln(log, note)
+			}
+		})
 		if err != nil && len(chosen) > 1 {
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		} else if err != nil {
@@ -85,7 +87,7 @@ func (a Axes) Expand(spec source.Spec, chosen []scenarios.Scenario, log io.Write
 	if len(all) == 0 {
 		return nil, errors.New(leftOut + "; name a scenario")
 	}
-	fmt.Fprintln(firstLog, leftOut)
+	fmt.Fprintln(log, leftOut)
 	return all, nil
 }
 
@@ -96,7 +98,7 @@ type target struct {
 }
 
 // targets finds the field of each axis.
-func (a Axes) targets(spec source.Resolved, s scenarios.Scenario, log io.Writer) (targets []target, _ error) {
+func (a Axes) targets(spec source.Resolved, s scenarios.Scenario, say func(string)) (targets []target, _ error) {
 	all := fieldsOf(s)
 	anyWord := spec.Server.Is(system.AnyRegistry) // Consul, NATS and ZooKeeper have settings of one word
 	for _, axis := range a.all {
@@ -105,7 +107,7 @@ func (a Axes) targets(spec source.Resolved, s scenarios.Scenario, log io.Writer)
 			return nil, fmt.Errorf("--vary %s: %w", axis.name, err)
 		}
 		if guessed {
-			fmt.Fprintf(log, "varying %s as a setting of the server\n", axis.name)
+			say("varying " + axis.name + " as a setting of the server")
 		}
 		if f.path == "load.protocol" && spec.Protocol != "" {
 			return nil, fmt.Errorf("--vary %s cannot be combined with --protocol", axis.name)
@@ -141,12 +143,56 @@ func (t target) yaml(value string) string {
 	return value
 }
 
-// expand returns a scenario for each combination. The values of the last axis change fastest.
-func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) (all []scenarios.Scenario, _ error) {
-	targets, err := a.targets(spec, s, log)
+// expand returns a scenario for each combination. The values of the last axis change fastest. Of the releases of Nacos
+// that muster imitates in the same way, only the first stays.
+func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, say func(string)) ([]scenarios.Scenario, error) {
+	targets, err := a.targets(spec, s, say)
 	if err != nil {
 		return nil, err
 	}
+	all, fitted, reasons, err := combine(spec, s, targets)
+	if err != nil {
+		return nil, err
+	}
+	for i, t := range targets {
+		value := func(s scenarios.Scenario) any { return fieldsOf(s).valueAt(t.path) }
+		if same := firstSame(t.groups(i, all, value)); same != nil {
+			return nil, fmt.Errorf("--vary %s: %s and %s are the same value; remove one", t.name, same[0], same[1])
+		}
+		if t.path == fit.FieldNacosRelease && fitted[0].Cluster.AsNacos {
+			continue
+		}
+		if same := firstSame(t.groups(i, fitted, value)); same != nil {
+			return nil, fmt.Errorf("--vary %s: %s and %s would make no difference: %s", t.name, same[0], same[1],
+				cmp.Or(reasons[strings.TrimPrefix(t.path, settings)], "the system under test overrides this field"))
+		}
+	}
+	at := slices.IndexFunc(targets, func(t target) bool { return t.path == fit.FieldNacosRelease })
+	if at < 0 {
+		return all, nil
+	}
+	releases := targets[at].groups(at, fitted, func(s scenarios.Scenario) any { return fit.Imitation(s) })
+	targets[at].values = nil
+	for _, same := range releases {
+		targets[at].values = append(targets[at].values, same[0])
+		noDifference := "muster imitates no difference between Nacos " + words.ListOf(same)
+		switch {
+		case len(same) == len(all) && len(same) > 1:
+			return nil, fmt.Errorf("--vary %s: %s, so there is nothing to compare; real ones may differ, so try "+
+				"muster live --registry nacos@FOLDER", targets[at].name, noDifference)
+		case len(same) > 1:
+			say(noDifference + ", so --vary runs only " + same[0])
+		}
+	}
+	all, _, _, err = combine(spec, s, targets)
+	return all, err
+}
+
+// combine returns a scenario for each combination, as edited and as fitted. reasons has those for what the system does
+// not apply.
+func combine(
+	spec source.Resolved, s scenarios.Scenario, targets []target,
+) (all, fitted []scenarios.Scenario, reasons map[string]string, _ error) {
 	study := s.Text() + spec.Slug()
 	if spec.Settings != "" || s.Cluster.SettingsFile != "" {
 		configured, _, _ := fit.Adapt(spec.Description, s) // each combination reports the error
@@ -155,8 +201,7 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 	for _, t := range targets {
 		study += "\n" + t.path
 	}
-	var fitted []scenarios.Scenario
-	reasons := map[string]string{} // for what the system does not apply
+	reasons = map[string]string{}
 	for _, values := range combinations(targets) {
 		edits := map[string]string{}
 		for i, t := range targets {
@@ -174,7 +219,7 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 			adapted, omitted, err = fit.Adapt(spec.Description, edited)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)
+			return nil, nil, nil, fmt.Errorf("--vary %s: %w", words.Truncated(variation.String(), 200), err)
 		}
 		for _, o := range omitted {
 			reasons[o.What] = o.Why
@@ -182,16 +227,7 @@ func (a Axes) expand(spec source.Resolved, s scenarios.Scenario, log io.Writer) 
 		all = append(all, edited)
 		fitted = append(fitted, adapted)
 	}
-	for i, t := range targets {
-		if one, other, same := t.sameValue(i, all); same {
-			return nil, fmt.Errorf("--vary %s: %s and %s are the same value; remove one", t.name, one, other)
-		}
-		if one, other, same := t.sameValue(i, fitted); same {
-			return nil, fmt.Errorf("--vary %s: %s and %s would make no difference: %s", t.name, one, other,
-				cmp.Or(reasons[strings.TrimPrefix(t.path, settings)], "the system under test overrides this field"))
-		}
-	}
-	return all, nil
+	return all, fitted, reasons, nil
 }
 
 // shown returns a value without its secrets, which a valid edit of a scenario has hidden.
@@ -224,9 +260,9 @@ func combinations(targets []target) [][]run.Value {
 	return all
 }
 
-// sameValue looks for two values of the target at a position that leave its field the same, whatever the value of the
+// groups sorts the values of the target at a position into groups that give the same result, whatever the value of the
 // other target. varied has a scenario for each combination.
-func (t target) sameValue(position int, varied []scenarios.Scenario) (one, other string, same bool) {
+func (t target) groups(position int, varied []scenarios.Scenario, result func(scenarios.Scenario) any) [][]string {
 	stride := 1
 	if position == 0 {
 		stride = len(varied) / len(t.values)
@@ -234,12 +270,25 @@ func (t target) sameValue(position int, varied []scenarios.Scenario) (one, other
 	results := make([][]any, len(t.values))
 	for i, s := range varied {
 		at := i / stride % len(t.values)
-		results[at] = append(results[at], fieldsOf(s).valueAt(t.path))
+		results[at] = append(results[at], result(s))
 	}
-	for i, result := range results {
-		if at := slices.IndexFunc(results[:i], func(r []any) bool { return reflect.DeepEqual(r, result) }); at >= 0 {
-			return t.values[at], t.values[i], true
+	groups := make([][]string, len(t.values))
+	for i, value := range t.values {
+		first := slices.IndexFunc(results[:i], func(r []any) bool { return reflect.DeepEqual(r, results[i]) })
+		if first < 0 {
+			first = i
+		}
+		groups[first] = append(groups[first], value)
+	}
+	return slices.DeleteFunc(groups, func(group []string) bool { return group == nil })
+}
+
+// firstSame returns the first group with several values, or nil.
+func firstSame(groups [][]string) []string {
+	for _, group := range groups {
+		if len(group) > 1 {
+			return group
 		}
 	}
-	return "", "", false
+	return nil
 }

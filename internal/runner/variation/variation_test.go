@@ -212,3 +212,30 @@ func TestAnEditedFileIsAnotherStudy(t *testing.T) {
 	require.NoError(t, err)
 	assert.NotEqual(t, before[0].Varied.Study, after[0].Varied.Study)
 }
+
+func TestReleasesWithoutAnImitatedDifferenceAreNotCompared(t *testing.T) {
+	_, err := expand(source.Spec{}, read(t, lostLeader), "nacos_release=2.5.0,2.5.2,3.1")
+	require.ErrorContains(t, err, "muster imitates no difference between Nacos 2.5.0, 2.5.2 and 3.1, so")
+
+	var axes variation.Axes
+	require.NoError(t, axes.Add("nacos_release=2.5.0,2.5.5,2.5.4,3.3.2"))
+	require.NoError(t, axes.Add("nodes=3,5"))
+	var log strings.Builder
+	all, err := axes.Expand(source.Spec{}, read(t, lostLeader), &log)
+	require.NoError(t, err)
+	require.Equal(t, "muster imitates no difference between Nacos 2.5.0 and 2.5.4, so --vary runs only 2.5.0\n",
+		log.String())
+	var releases []string
+	for _, s := range all {
+		releases = append(releases, s.Cluster.NacosRelease)
+	}
+	require.Equal(t, []string{"2.5.0", "2.5.0", "2.5.5", "2.5.5", "3.3.2", "3.3.2"}, releases)
+
+	// These differ only in a setting that the first one ignores.
+	_, err = expand(source.Spec{}, read(t, lostLeader), "nacos_release=2.4.1,2.4.2")
+	require.ErrorContains(t, err, "no difference")
+	withWarmup := read(t, lostLeader+"cluster: {settings: {nacos.naming.data.warmup: true}}")
+	all, err = expand(source.Spec{}, withWarmup, "nacos_release=2.4.1,2.4.2")
+	require.NoError(t, err)
+	require.Len(t, all, 2)
+}

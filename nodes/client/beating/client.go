@@ -27,6 +27,8 @@ type Options struct {
 	Absent func(node int) bool
 	// Timeout limits one request to one node.
 	Timeout time.Duration
+	// ConnectTimeout is as in client.Config.
+	ConnectTimeout time.Duration
 	// Cache is the folder of the failover cache. Empty means no cache.
 	Cache client.CacheFolder
 	// Log receives background errors. It may be nil.
@@ -102,6 +104,7 @@ func New(options Options) (*Client, error) {
 	}
 	config.Rewrite = options.Rewrite
 	var err error
+	config.ConnectTimeout = options.ConnectTimeout
 	if c.http, err = client.New(config); err != nil {
 		return nil, err
 	}

@@ -54,6 +54,9 @@
     silences: []
     roll_calls: []
     failover_probe: 250ms
+    # The measurements were not made with the SDK.
+    timeout: 3s
+    random_nodes: false
   plan: [{at: 30s, fault: {kind: kill, on: [leader]}}]
   lasts: 55s
   <<: *timed

@@ -62,6 +62,7 @@ func (c Cluster) Open(options Options) (*Client, error) {
 	opened.HTTP, err = client.New(client.Config{
 		Nodes: c.urls(), Timeout: options.Timeout, Dial: c.Dial, Session: session, TLS: c.Access.TLS, API: options.API,
 		OnlyV3: c.Access.API.IsV3(), Absent: c.Spares.Absent, Rewrite: options.Wording.HTTP,
+		ConnectTimeout: options.Load.ConnectTimeout,
 	})
 	if err != nil {
 		return nil, err

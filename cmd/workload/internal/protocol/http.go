@@ -49,6 +49,7 @@ func (c *Client) Poll(options beating.Options) (err error) {
 	options.Dial = c.Cluster.Dial
 	options.TLS = c.Cluster.Access.TLS
 	options.Timeout = c.options.Load.Timeout
+	options.ConnectTimeout = c.options.Load.ConnectTimeout
 	options.Session = c.session
 	options.Rewrite = c.options.Wording.HTTP
 	c.Poller, err = beating.New(options)

@@ -28,9 +28,10 @@ func drawNode(random *rand.Rand, n int, excluded func(node int) bool) int {
 	}
 }
 
-// MayRoam draws whether the client changes its node without a failure; see model.Variety.Roaming.
+// MayRoam draws whether the client changes its node without a failure; see model.Load.RandomNodes.
 func (w *Worker) MayRoam() {
-	w.roams = w.load.Variety.Roaming && !w.UsesGRPC() && draw.Stream(w.seed, "roaming of "+w.Name).IntN(2) == 0
+	isDrawn := w.load.Variety.Roaming && draw.Stream(w.seed, "roaming of "+w.Name).IntN(2) == 0
+	w.roams = (w.load.RandomNodes || isDrawn) && !w.UsesGRPC()
 }
 
 // Drained says of each node whether an operator has taken it out of the load balancer. A drained node gets no new

@@ -71,6 +71,9 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 	if err != nil {
 		return scenario, nil, err
 	}
+	if takesSDK(d, scenario) {
+		unseen = append(unseen, keptFromSDK(scenario)...)
+	}
 	if scenario.HasObjectives() {
 		unseen = slices.Concat([]run.Omission{describeClients(d, scenario)}, unseen, changedOptions(d, scenario))
 	}

@@ -185,6 +185,9 @@ func describeClients(d system.Description, scenario scenarios.Scenario) run.Omis
 		return o
 	case a.Provider+a.Consumer == "":
 		o.What, o.Why = own, "your library may recover more slowly; give it with --provider and --consumer"
+		if takesSDK(d, scenario) && len(keptFromSDK(scenario)) == 0 {
+			o.What += ", with the timeouts and the choice of nodes of Nacos's Java SDK"
+		}
 		return o
 	case a.Provider == "":
 		o.What = "your consumer, and " + own + " as the provider"

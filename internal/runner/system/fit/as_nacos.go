@@ -94,6 +94,9 @@ func imitates(d system.Description, s scenarios.Scenario) bool {
 
 // imitate fits a scenario to the imitation of a system from [ForRelease].
 func imitate(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
+	if takesSDK(d, scenario) {
+		scenario = toSDK(scenario)
+	}
 	if imitates(d, scenario) {
 		scenario = AsNacos(scenario)
 	} else {

@@ -71,6 +71,12 @@ func fitLoad(d system.Description, scenario *scenarios.Scenario) {
 	if cmp.Or(load.BeatInterval, system.UsualRenewal) == system.UsualRenewal && load.Lease == 0 {
 		load.BeatInterval = d.Timers.Renewal
 	}
+	if d.Design.Bound || d.Design.Sessions { // a client stays at its node
+		load.RandomNodes = false
+	}
+	if !d.Can.SpeakNacos {
+		load.ConnectTimeout = 0
+	}
 	if !d.Design.Linearizable {
 		load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}

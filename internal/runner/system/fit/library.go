@@ -8,6 +8,7 @@ import (
 	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -148,13 +149,13 @@ func joinModes(modes []model.ReadMode) string {
 
 // changedOptions names the options in which the clients of a fitted scenario differ from the library's defaults.
 func changedOptions(d system.Description, s scenarios.Scenario) (all []run.Omission) {
+	hasSDK := takesSDK(d, s)
 	if s.Cluster.AsNacos {
 		d = realNacos()
 	}
-	add := func(name, value, usual, why string) {
-		if value != usual {
-			what := name + "=" + value + " instead of " + usual
-			all = append(all, run.Omission{Kind: run.Changed, What: what, Why: why, OfDefault: true})
+	add := func(o registries.LibraryOption, why string) {
+		if o.Value != o.Default {
+			all = append(all, run.Omission{Kind: run.Changed, What: describeOption(o), Why: why, OfDefault: true})
 		}
 	}
 	load := s.Load
@@ -164,7 +165,8 @@ func changedOptions(d system.Description, s scenarios.Scenario) (all []run.Omiss
 		if slices.Contains(used, model.ReadLocal) {
 			why += "; local reads need no quorum, and may be stale"
 		}
-		add(fieldReadModes, joinModes(used), string(defaultRead(d)), why)
+		usual := string(defaultRead(d))
+		add(registries.LibraryOption{Name: fieldReadModes, Value: joinModes(used), Default: usual}, why)
 	}
 	library := d.Clients.Library
 	if library == nil || library.Options == nil {
@@ -175,9 +177,14 @@ func changedOptions(d system.Description, s scenarios.Scenario) (all []run.Omiss
 		switch {
 		case o.OfLookUps && len(used) == 0:
 		case o.OfWatches && !watches:
+		case hasSDK && slices.Contains(sdkFields, o.Name): // see keptFromSDK
 		default:
-			add(o.Name, o.Value, o.Default, "muster's client differs from the defaults of "+library.Name)
+			add(o, "muster's client differs from the defaults of "+library.Name)
 		}
 	}
 	return all
+}
+
+func describeOption(o registries.LibraryOption) string {
+	return o.Name + "=" + o.Value + " instead of " + o.Default
 }

@@ -72,8 +72,12 @@ const (
 	fieldAsNacos     = "cluster.as_nacos"
 	fieldStartWithin = "cluster.start_within"
 	fieldUnevenLinks = "cluster.uneven_links"
+	fieldTimeout     = "load.timeout"
+	fieldRandomNodes = "load.random_nodes"
+	fieldRoaming     = "load.variety.roaming"
 	fieldRoles       = "the roles leader and follower"
 
+	fieldConnectTimeout     = "load.connect_timeout"
 	fieldEphemeralReadModes = "load.ephemeral_read_modes"
 )
 
@@ -86,15 +90,17 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldHeartbeats:  before.Load.EphemeralClients > 0 && after.Load.BeatInterval != before.Load.BeatInterval,
 		fieldCompaction:  after.Load.CompactInterval < before.Load.CompactInterval,
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
+		fieldRandomNodes: before.Load.RandomNodes && !after.Load.RandomNodes,
 		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
 		"bounds":             !before.IsBuiltIn() && overridden(before.Bounds, after.Bounds),
+		fieldConnectTimeout:  after.Load.ConnectTimeout < before.Load.ConnectTimeout,
 		"load.scripted":      len(after.Load.Scripted) < len(before.Load.Scripted),
 		"load.servers":       after.Load.Servers < before.Load.Servers,
 		"cluster.accounts":   was.Accounts != nil && is.Accounts == nil,
 		"cluster.arguments":  len(is.Arguments) < len(was.Arguments),
 		fieldAsNacos:         was.AsNacos && !is.AsNacos,
-		fieldNacosRelease:    was.NacosRelease != "" && is.NacosRelease == "",
+		FieldNacosRelease:    was.NacosRelease != "" && is.NacosRelease == "",
 		"cluster.disk":       was.Disk != "" && is.Disk != was.Disk,
 		fieldUnevenLinks:     is.UnevenLinks < was.UnevenLinks,
 		"cluster.failpoints": len(is.Failpoints) < len(was.Failpoints),
@@ -151,7 +157,7 @@ func protocolReasons(protocol model.Protocol) reasons {
 func imitationReasons() reasons {
 	why := contractReasons(realNacos())
 	why[fieldAsNacos] = "only muster's own node has that mode"
-	why[fieldNacosRelease] = why[fieldAsNacos]
+	why[FieldNacosRelease] = why[fieldAsNacos]
 	return why
 }
 
@@ -164,6 +170,8 @@ func contractReasons(d system.Description) reasons {
 		fieldReadModes:      name + " offers no linearizable reads",
 		fieldHeartbeats:     fmt.Sprintf("the clients of %s renew every %v", name, d.Timers.Renewal),
 		fieldVariety:        "the clients of " + name + " do not offer it",
+		fieldRandomNodes:    "the clients of " + name + " stay at their node",
+		fieldConnectTimeout: "only the clients of Nacos's HTTP API have it",
 		"cluster.arguments": "they are flags of muster's own node",
 		"load.scripted":     "they use Nacos's API, so providers take their place",
 		fieldSubscribers:    name + " promises no pushes",

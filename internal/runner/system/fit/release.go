@@ -13,8 +13,8 @@ import (
 	"muster/scenarios"
 )
 
-// fieldNacosRelease names a scenario's own release in messages and in --vary.
-const fieldNacosRelease = "cluster.nacos_release"
+// FieldNacosRelease names a scenario's own release in messages and in --vary.
+const FieldNacosRelease = "cluster.nacos_release"
 
 // ForRelease returns the system with the release of Nacos that it imitates in a scenario, and with the profile of that
 // release. The first of these decides: --vary, --as-nacos, the scenario, and the image in the settings file. The zero
@@ -25,12 +25,12 @@ func ForRelease(d system.Description, s scenarios.Scenario) (system.Description,
 		return d, nil
 	}
 	release, origin := d.Server.NacosRelease, "--as-nacos"
-	if own := s.Cluster.NacosRelease; own != "" && (release == "" || s.Varied.Sets(fieldNacosRelease)) {
+	if own := s.Cluster.NacosRelease; own != "" && (release == "" || s.Varied.Sets(FieldNacosRelease)) {
 		var err error
 		if release, err = nacosrelease.Parse(own); err != nil {
-			return d, fmt.Errorf("%s: %s: %w", cmp.Or(s.File, s.Name), fieldNacosRelease, err)
+			return d, fmt.Errorf("%s: %s: %w", cmp.Or(s.File, s.Name), FieldNacosRelease, err)
 		}
-		origin = fieldNacosRelease
+		origin = FieldNacosRelease
 	}
 	if path := cmp.Or(d.Server.Settings.File, s.Cluster.SettingsFile); release == "" && path != "" {
 		file, _ := d.Server.Settings.Read(path) // Configure reports the error
@@ -72,13 +72,21 @@ func profileOf(release nacosrelease.Release) scenarios.Profile {
 	return scenarios.Nacos2
 }
 
+// Imitation returns all that decides the runs of a fitted scenario. It is the same for two releases of Nacos between
+// which muster imitates no difference.
+func Imitation(s scenarios.Scenario) string {
+	switches := s.Cluster.Imitated()
+	s.Cluster.NacosRelease = ""
+	return s.Text() + strings.Join(switches, ",")
+}
+
 // replacedRelease says so if --as-nacos replaces the release that a scenario names.
 func replacedRelease(d system.Description, s scenarios.Scenario) []run.Omission {
 	own, _ := nacosrelease.Nearest(s.Cluster.NacosRelease)
 	if own == "" || d.Server.NacosRelease == "" || own == d.Server.NacosRelease {
 		return nil
 	}
-	return []run.Omission{{Kind: run.NotApplied, What: fieldNacosRelease, Why: "--as-nacos names another release"}}
+	return []run.Omission{{Kind: run.NotApplied, What: FieldNacosRelease, Why: "--as-nacos names another release"}}
 }
 
 // releaseSummary says what became of the release that a settings file runs, in a fitted scenario.

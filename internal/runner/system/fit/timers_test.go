@@ -43,7 +43,7 @@ func plan(first, second string) string {
 
 const (
 	overGRPC       = "load: {ephemeral_clients: 6, protocol: grpc}\n"
-	overHTTP       = "load: {ephemeral_clients: 6}\n"
+	overHTTP       = "load: {ephemeral_clients: 6, timeout: 3s}\n"
 	onlyPersistent = "load: {persistent_clients: 2, protocol: grpc}\n"
 	clientExpiry   = "nacos.naming.client.expired.time"
 )
