@@ -16,14 +16,17 @@ faults:
   # Kubernetes replaces a container that exits and a pod that is deleted. So these commands hold the node down by giving
   # its container an image that cannot be pulled. The undo restores the image of the StatefulSet.
   #
-  # Kubernetes answers a new image with SIGTERM, and etcd then hands over its leadership. So a kill first freezes the
-  # process from an ephemeral container. The pod needs shareProcessNamespace: true, because process 1 of a container
-  # takes no such signal from within.
+  # Kubernetes answers a new image with SIGTERM, and etcd then hands over its leadership. So a kill freezes the process
+  # for the moment in which the image changes. The signals come from an ephemeral container. That must run beforehand,
+  # because the kubelet starts none while it waits for etcd to stop, which takes the whole grace period of 30 s. The pod
+  # needs shareProcessNamespace: true, because process 1 of a container takes no such signal from within.
   kill:
-    run: [sh, -ec, 'k="kubectl --context=staging --namespace=registry";
-      $k debug $1 --image=busybox --attach -- killall -STOP etcd;
+    run: [sh, -ec, 'k="kubectl --context=staging --namespace=registry"; helper=muster-$(date +%s);
+      $k debug $1 --image=busybox --container=$helper -- sleep 300;
+      until $k exec $1 --container=$helper -- true; do sleep 1; done;
+      $k exec $1 --container=$helper -- killall -STOP etcd;
       $k set image pod/$1 etcd=muster.invalid/down;
-      $k debug $1 --image=busybox --attach -- killall -KILL etcd', sh, "{node}"]
+      $k exec $1 --container=$helper -- killall -KILL etcd', sh, "{node}"]
     undo: [sh, -ec, &restore 'k="kubectl --context=staging --namespace=registry";
       image="spec.containers[?(@.name==\"etcd\")].image";
       present=$($k get pod/$1 -o "jsonpath={.$image}");

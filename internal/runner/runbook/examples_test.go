@@ -43,9 +43,12 @@ var standIns = map[string]string{
 		kill | stop) [ -z "$state" ] || echo down >state ;;
 		start) [ -z "$state" ] ;;
 		esac`,
-	// A pod runs unless its image is another than that of its StatefulSet.
+	"date": `echo 1`,
+	// A pod runs unless its image is another than that of its StatefulSet. The kubelet starts no ephemeral container
+	// while it stops another.
 	"kubectl": `shift 2; [ ! -e refuse ] && case $1-$2 in
 		set-image) [ "$4" = etcd=usual ] && echo >state || echo "${4#etcd=}" >state ;;
+		debug-*) [ -z "$state" ] ;;
 		get-pod/*) echo "${state:-usual}" ;;
 		get-*) echo usual ;;
 		esac`,
