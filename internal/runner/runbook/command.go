@@ -44,9 +44,9 @@ func (c Command) String() string {
 	return run.CommandLine(c.Masked...)
 }
 
-// Shown is like String, but also hides some secrets.
+// Shown is like String, but also hides the secrets of an environment; see secretsOf.
 func (c Command) Shown(secrets []secret.Secret) string {
-	return secret.NewSet(secrets...).Hide(c.String())
+	return secret.NewSet(secretsOf(secrets, c.String())...).Hide(c.String())
 }
 
 // errNotStarted is wrapped by the error of a command that certainly did nothing.
@@ -56,7 +56,7 @@ var errNotStarted = errors.New("did not start")
 // children at the time limit, or when ctx ends. Neither result contains the given secrets or the command's own.
 func (c Command) Execute(ctx context.Context, given []secret.Secret) (output string, err error) {
 	own := secret.Collect(func(collect secret.Replacer) { collect.Command(c.Arguments) })
-	secrets := secret.NewSet(slices.Concat(given, own)...)
+	secrets := secret.NewSet(slices.Concat(secretsOf(given, c.String()), own)...)
 	output, err = c.execute(ctx, secrets)
 	if err == nil {
 		return output, nil

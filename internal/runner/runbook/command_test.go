@@ -89,6 +89,22 @@ func TestSecrets(t *testing.T) {
 	}
 }
 
+func TestACommandShowsTheVariablesThatAreNoSecrets(t *testing.T) {
+	secrets := secret.OfEnvironment([]string{
+		"SYSTEM=etcd", "MAKEFLAGS= -- SYSTEM=etcd TARGET=10.0.0.1:2379 TOKEN=walnut", "TARGET=10.0.0.1:2379",
+		"CONTEXT=staging", "TOKEN=walnut", "ETCDCTL_USER=root:hazel", "DB=postgres://me:pecan@db/x", "ODD=f3a9c07be1",
+		"OTHER=almond",
+	})
+	t.Setenv("OTHER", "almond")
+	c := script(t, `echo "$@" "$OTHER"`, "etcd-1", "10.0.0.1:2379", "--context=staging",
+		"walnut", "hazel", "pecan", "f3a9c07be1")
+	require.Contains(t, c.Shown(secrets), "etcd-1 10.0.0.1:2379 --context=staging")
+	output, err := c.Execute(t.Context(), secrets)
+	require.NoError(t, err)
+	require.Contains(t, output, "etcd-1 10.0.0.1:2379 --context=staging")
+	require.NotRegexp(t, "walnut|hazel|pecan|f3a9c07be1|almond", c.Shown(secrets)+output)
+}
+
 func TestACommandShowsItsPlaceholders(t *testing.T) {
 	f, err := read(t, pausing(`[env, 'NODE={node}', 'KEY=made-up', curl, -s, '{address}/x', -d, 'made-up={port}']`))
 	require.NoError(t, err)
