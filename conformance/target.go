@@ -2,11 +2,10 @@ package conformance
 
 import (
 	"context"
-	"fmt"
-	"net"
 	"strings"
 	"time"
 
+	"muster/model/api"
 	"muster/nodes/client/login"
 	"muster/nodes/golden"
 	"muster/nodes/golden/replay"
@@ -14,8 +13,8 @@ import (
 )
 
 const (
-	// reachTime is how long a node of a target may take to accept a connection or a login.
-	reachTime = 5 * time.Second
+	// loginTime is how long a node of a target may take to accept a login.
+	loginTime = 5 * time.Second
 	// targetAttempts is the maximum number of attempts per case.
 	targetAttempts = 2
 	// targetConcurrency is how many cases are replayed at once. They wait most of the time.
@@ -30,25 +29,14 @@ type Target struct {
 	Login scenarios.Login
 	// Removed is as in replay.Order. It may be nil.
 	Removed func(method, path string) string
+	// Sends is as in replay.Player. It may be nil.
+	Sends func(run string, step api.Step)
 }
 
-// Reach returns an error if a node does not accept connections.
-func (t Target) Reach(ctx context.Context) error {
-	dialer := net.Dialer{Timeout: reachTime}
-	for _, node := range t.Nodes {
-		connection, err := dialer.DialContext(ctx, "tcp", node)
-		if err != nil {
-			return fmt.Errorf("cannot reach node %s; give the ip:port of a running node: %w", node, err)
-		}
-		connection.Close()
-	}
-	return nil
-}
-
-// Changes says what the recordings of a profile, such as "nacos2", change in the cluster. Show it before Play.
+// Changes says what the recordings of a profile, such as "nacos2", change in a disposable cluster.
 func (t Target) Changes(profile string) string {
 	lines := []string{
-		"the replay changes " + strings.Join(t.Nodes, ", ") + " and does not restore it, so use a disposable cluster.",
+		"the replay changes " + strings.Join(t.Nodes, ", ") + " and does not restore it, as --disposable allows.",
 		"Its cases write and delete instances and services, also in the public namespace.",
 		"Some change namespaces, switches and log levels, or call the routes that manage the members and Raft.",
 	}
@@ -72,12 +60,13 @@ func (t Target) Play(
 		urls = append(urls, "http://"+node)
 	}
 	session, err := login.New(login.Options{
-		Nodes: urls, Name: t.Login.Name, Password: t.Login.Password, Timeout: reachTime,
+		Nodes: urls, Name: t.Login.Name, Password: t.Login.Password, Timeout: loginTime,
 	})
 	if err != nil {
 		return nil, err
 	}
 	player.LogIn(session)
+	player.Sends = t.Sends
 	return player.PlayAll(ctx, replay.Order{
 		Files: files, Only: only, SideBySide: targetConcurrency, Plays: targetAttempts, Done: done, Removed: t.Removed,
 	})

@@ -33,7 +33,6 @@ func TestReplayAgainstTarget(t *testing.T) {
 	target := conformance.Target{
 		Nodes: []string{server.Listener.Addr().String()}, Login: scenarios.Login{Name: "ann", Password: "walnut"},
 	}
-	require.NoError(t, target.Reach(t.Context()))
 
 	var told, returned, recorded []string
 	files := []string{"v2-errors", "v1-instance-errors"}

@@ -136,6 +136,13 @@ func (l Load) Mixed() bool {
 	return l.Protocol != GRPC && (l.Variety.GRPCShare > 0 || l.Variety.Batchers > 0)
 }
 
+// UsesGRPC reports whether any client uses gRPC.
+func (l Load) UsesGRPC() bool {
+	return l.Protocol == GRPC || l.Mixed() || slices.ContainsFunc(l.Scripted, func(s Scripted) bool {
+		return s.Protocol == GRPC
+	})
+}
+
 // ProtocolOf returns the protocol of a client that is not scripted. Variety.GRPCShare selects clients evenly by the
 // number at the end of their names. Clients that are named after a node, such as observer-n1, are never selected.
 func (l Load) ProtocolOf(client string) Protocol {

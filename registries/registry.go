@@ -59,7 +59,7 @@ type Facts struct {
 	Apart bool
 	// Probes is set if nodes connect to persistent instances to check their health.
 	Probes bool
-	// Remains describes what a cluster keeps after the clients' instances have been removed. It may be empty.
+	// Remains describes what a cluster keeps by design after a run's data has been removed. It may be empty.
 	Remains string
 	// Own is set if the registry has a custom protocol, so clients need a Connector. Otherwise they speak Nacos's
 	// protocols.
@@ -99,6 +99,8 @@ type Facts struct {
 	// ParseLog, if not nil, takes the roles of real processes from their logs, like Guest.Hear. Ask then reports only
 	// whether a node serves.
 	ParseLog func(line string) (State, bool)
+	// AskVersion returns the version that a running node reports at its port for clients. It is nil if there is none.
+	AskVersion func(ctx context.Context, dial Dial, node Member) (string, error)
 	// Flags, if not empty, select the registry in place of --registry. Runs record Options.
 	Flags   []string
 	Options map[string]string

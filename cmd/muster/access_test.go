@@ -227,8 +227,11 @@ func TestSecureNode(t *testing.T) {
 	require.NoError(t, node.Start())
 	t.Cleanup(func() { _ = node.Wait() }) // the context has killed it
 	require.Eventually(t, func() bool {
-		return target.CheckLogin(t.Context(), []string{"http://" + back},
-			scenarios.Login{Name: "shop", Password: secretPassword}) == nil
+		cluster := target.Cluster{URLs: []string{"http://" + back}}
+		cluster.Access.Username = "shop"
+		cluster.Access.Password = secretPassword
+		_, err := cluster.Contact(t.Context())
+		return err == nil
 	}, time.Minute, 50*time.Millisecond)
 
 	host, _, _ := strings.Cut(front, ":")

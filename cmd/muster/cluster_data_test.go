@@ -111,7 +111,10 @@ func usersEtcd(t *testing.T) usersCluster {
 		}
 		require.NoError(t, json.Unmarshal([]byte(call("range", map[string][]byte{"key": {0}, "range_end": {0}})), &all))
 		require.NotEmpty(t, all.Kvs)
-		var lines []string
+		var held struct{ Leases []struct{ ID string } }
+		leases := request(t, http.MethodPost, "http://"+addresses[0]+"/v3/lease/leases", "{}")
+		require.NoError(t, json.Unmarshal([]byte(leases), &held))
+		lines := []string{fmt.Sprint("leases: ", held.Leases)}
 		for _, pair := range all.Kvs {
 			lines = append(lines, fmt.Sprintf("%s", pair))
 		}

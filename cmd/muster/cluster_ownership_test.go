@@ -73,10 +73,10 @@ func TestEtcdKeepsItsUsersData(t *testing.T) {
 	if ranInBackground(t, "it runs on real clusters in real time") {
 		return
 	}
-	const leases = "may keep the clients' empty leases"
+	const version = "the target's version is 3."
 	testTargets(t, map[string]targetCase{
-		"etcd":              {start: usersEtcd, file: "common", calls: commonCalls, announces: leases},
-		"etcd, interrupted": {start: usersEtcd, file: "common", edits: endless, interrupt: true, announces: leases},
+		"etcd":              {start: usersEtcd, file: "common", calls: commonCalls, announces: version},
+		"etcd, interrupted": {start: usersEtcd, file: "common", edits: endless, interrupt: true, announces: version},
 		"etcd, without persistent clients": {
 			start: usersEtcd, file: "common", edits: []string{"persistent_clients: 2", "persistent_clients: 0"},
 			calls: []model.Call{model.ProbeWrite},

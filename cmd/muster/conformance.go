@@ -24,13 +24,13 @@ By default, the cluster is three of muster's nodes on simulated machines, where 
 --node simulates your own implementation instead. Like a target, it is scored, and no difference is allowed.
 
 --target tests a running cluster instead. Give the addresses by which its nodes know each other. Each node must serve
-gRPC on its port plus 1000. The cases leave services in its public namespace. Some change its switches or accounts,
-and need --disposable. If it requires a login, give an administrator's --username. With one or two nodes, the cases that
-need three are skipped.
+gRPC on its port plus 1000. The cases write services with random names, also in its public namespace, and muster then
+removes them. Some change its switches or accounts, and need --disposable, with which nothing is removed. If it requires
+a login, give an administrator's --username. With one or two nodes, the cases that need three are skipped.
 
 Exit codes: 0 the cluster passed; 1 a case is not compatible and --compatible does not allow that share, fewer are
 identical than --strict requires, or muster's node has a difference that is not listed as deliberate; 2 no case could be
-compared, or the replay was interrupted.`
+compared, the replay was interrupted, or something of it is left in the target.`
 
 func newConformanceCommand() *cobra.Command {
 	var c conformance.Check

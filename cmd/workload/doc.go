@@ -25,8 +25,8 @@
 // With --beside and --part, several processes share the clients of one load. With --spares, clients leave out the nodes
 // that have not started.
 //
-// With --clean NAMESPACE it only removes what runs have left in that namespace; a driver also needs --load, which
-// names the services. With --check PROTOCOL it only tries each node, and with --roles it asks who leads.
+// With --clean NAMESPACE it only removes what runs have left in that namespace; --load names their services and
+// protocols. With --check PROTOCOL it only tries each node, and with --roles it asks who leads.
 //
 // The same program runs natively and on a simulated machine. On SIGINT, on SIGTERM and after --for, it records pending
 // operations as unknown or failed and exits. SIGUSR1 makes the clients stop as they do at Load.Stop.

@@ -67,6 +67,8 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 	var checking trial.CheckOptions
 	flags.BoolVar(&checking.Persistent, "persistent", false, "with --check and --registry, try a persistent instance")
 	flags.BoolVar(&checking.Confined, "confined", false, "with --check and --registry, first try two namespaces")
+	flags.StringVar((*string)(&checking.ConfirmOver), "confirm", "",
+		"with --check grpc, first look at each gRPC port for a write over this HTTP `API`")
 	roles := flags.Bool("roles", false, "with --registry, ask each node that standard input names whether it leads")
 	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
 	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
@@ -119,10 +121,8 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 			return options{}, fmt.Errorf("--written: %w", err)
 		}
 	}
-	if *cleaned != "" && cluster.Driver == nil && cluster.Access.API.Administers() { // others cannot list services
-		if *load != "" {
-			return options{}, errors.New("--load and --clean cannot be used together")
-		}
+	listsServices := cluster.Driver == nil && cluster.Access.API.Administers()
+	if *cleaned != "" && *load == "" && listsServices {
 		return given, nil
 	}
 	if given.process.Load, err = parseLoad(*load); err != nil {

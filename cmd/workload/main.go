@@ -48,14 +48,12 @@ func command(ctx context.Context, arguments []string, stdout, stderr io.Writer) 
 	}
 	switch p := given.process; {
 	case given.check != "":
-		return finish(log, p.Cluster, trial.Check(ctx, p.Cluster, given.check, given.checking, stdout, log))
+		return finish(log, p.Cluster, trial.Check(ctx, p.Cluster, given.check, given.checking, stdout))
 	case given.roles:
 		os.Stdout = os.Stderr // whatever an adapter prints must not pass for an answer
 		return finish(log, p.Cluster, trial.Roles(p.Cluster, os.Stdin, stdout))
 	case given.clean != "":
-		job := cleanup.Job{
-			Cluster: p.Cluster, Load: p.Load, Seed: p.Seed, Written: given.written, AlsoIn: given.alsoIn, Log: log,
-		}
+		job := cleanup.Job{Cluster: p.Cluster, Load: p.Load, Seed: p.Seed, Written: given.written, AlsoIn: given.alsoIn}
 		return finish(log, p.Cluster, job.Run(ctx, given.clean))
 	case given.patience > 0:
 		if err := trial.Run(ctx, p.Config, given.patience); err != nil {

@@ -34,8 +34,7 @@ func TestCommandRefuses(t *testing.T) {
 		{[]string{"--nodes", nodes, "--load", goodLoad, "--seed", "-1"}, "invalid value"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "--for", "-1s"}, "--for -1s: must not be negative"},
 		{[]string{"--nodes", nodes, "--load", goodLoad, "now"}, `unexpected argument \"now\"`},
-		{[]string{"--nodes", nodes, "--load", goodLoad, "--clean", "mine"},
-			"--load and --clean cannot be used together"},
+		{[]string{"--nodes", nodes, "--api", "grpc", "--clean", "mine"}, "--load: a load in JSON is required"},
 		{[]string{"--sed", "1"}, "flag provided but not defined"},
 	} {
 		var stdout, stderr bytes.Buffer

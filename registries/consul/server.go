@@ -36,18 +36,18 @@ const (
 // until then. The newer versions checked have no free licence and cannot be built from their module.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
-		Name:     "consul",
-		Versions: []string{"1.12.9"},
-		Ports:    []int{8500, 8300, 8301},
-		Scheme:   "http://",
-		Use:      "export CONSUL_HTTP_ADDR={node}",
-		Fetching: "four minutes of CPU time to build",
-		Starts:   time.Minute,
-		Restarts: 5 * time.Second,
-		Remains:  "the run's instances whose checks are critical, until their agents remove them",
-		Own:      true,
-		Adapter:  "registries/consul/consulclient",
-		Guest:    &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID, StandIns: standIns},
+		Name:       "consul",
+		Versions:   []string{"1.12.9"},
+		Ports:      []int{8500, 8300, 8301},
+		Scheme:     "http://",
+		Use:        "export CONSUL_HTTP_ADDR={node}",
+		Fetching:   "four minutes of CPU time to build",
+		Starts:     time.Minute,
+		Restarts:   5 * time.Second,
+		AskVersion: askVersion,
+		Own:        true,
+		Adapter:    "registries/consul/consulclient",
+		Guest:      &registries.Guest{Module: module, Hear: parseLog, NodeArguments: fixNodeID, StandIns: standIns},
 		Promises: registries.Promises{
 			Leads: true, Lease: 15 * time.Second, Slack: 4 * time.Second, Renewal: 5 * time.Second, Bound: true,
 			Persistent: true, Linearizable: true, Agrees: true, Converges: 50 * time.Second,
@@ -129,4 +129,11 @@ func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.M
 		state.Voters = votersIn(self.Stats.Raft.Configuration)
 	}
 	return state, nil
+}
+
+// askVersion implements Facts.AskVersion.
+func askVersion(ctx context.Context, dial registries.Dial, node registries.Member) (string, error) {
+	var self struct{ Config struct{ Version string } }
+	err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, "/v1/agent/self", "", &self)
+	return self.Config.Version, err
 }

@@ -42,17 +42,18 @@ const (
 // once a majority has agreed.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
-		Name:     "etcd",
-		Versions: []string{"3.6.18"},
-		Ports:    []int{2379, 2380},
-		Scheme:   "http://",
-		Use:      "export ETCDCTL_ENDPOINTS={nodes}",
-		Fetching: "a minute of CPU time to build",
-		Starts:   time.Minute,
-		Remains:  "the clients' empty leases until they expire, and old revisions until it is compacted",
-		Own:      true,
-		Compacts: true,
-		Adapter:  "registries/etcd/etcdclient",
+		Name:       "etcd",
+		Versions:   []string{"3.6.18"},
+		Ports:      []int{2379, 2380},
+		Scheme:     "http://",
+		Use:        "export ETCDCTL_ENDPOINTS={nodes}",
+		Fetching:   "a minute of CPU time to build",
+		Starts:     time.Minute,
+		Remains:    "old revisions until it is compacted",
+		AskVersion: askVersion,
+		Own:        true,
+		Compacts:   true,
+		Adapter:    "registries/etcd/etcdclient",
 		Guest: &registries.Guest{
 			Module: module, Sibling: apiModule, Oldest: "3.5.0", Hear: parseLog, NodeArguments: staggerElections,
 			Checksummed: "member/wal/",                          // bbolt has no checksums of its data
@@ -161,6 +162,15 @@ func askVariables(ctx context.Context, dial registries.Dial, node registries.Mem
 	raft := variables.Raft
 	led := raft.Lead != "" && raft.Lead != "0"
 	return registries.State{Serves: led, Leads: raft.State == "StateLeader", Term: raft.Term}, nil
+}
+
+// askVersion implements Facts.AskVersion. Its route needs no login.
+func askVersion(ctx context.Context, dial registries.Dial, node registries.Member) (string, error) {
+	var versions struct {
+		Server string `json:"etcdserver"`
+	}
+	err := node.AskJSON(ctx, dial, clientPort, http.MethodGet, "/version", "", &versions)
+	return versions.Server, err
 }
 
 // became matches what etcd's Raft logs when a member changes its role.

@@ -67,7 +67,6 @@ func (r Registry) Facts() registries.Facts {
 		Fetching: "58 MB",
 		Starts:   5 * time.Minute,
 		Restarts: 30 * time.Second,
-		Remains:  "instances whose deregistration a server has missed, until it evicts them",
 		Own:      true,
 		Apart:    true,
 		Java:     true,

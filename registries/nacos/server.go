@@ -34,19 +34,20 @@ const (
 // Facts describes Nacos. Its expiry times are the checkers' defaults.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
-		Name:     "nacos",
-		Versions: []string{"2.5.0", "2.3.2", "3.1.0"},
-		Ports:    []int{8848, 9848, 9849, 7848},
-		Exposed:  []int{clientsPort, membersPort, raftPort},
-		Scheme:   "http://",
-		Path:     "/nacos",
-		Use:      "muster conformance --target {hosts} --disposable",
-		Fetching: "125 to 200 MB",
-		Starts:   6 * time.Minute,
-		Restarts: 45 * time.Second,
-		Probes:   true,
-		Remains:  "the run's empty services and subscriptions until they expire",
-		Java:     true,
+		Name:       "nacos",
+		Versions:   []string{"2.5.0", "2.3.2", "3.1.0"},
+		Ports:      []int{8848, 9848, 9849, 7848},
+		Exposed:    []int{clientsPort, membersPort, raftPort},
+		Scheme:     "http://",
+		Path:       "/nacos",
+		Use:        "muster conformance --target {hosts} --disposable",
+		Fetching:   "125 to 200 MB",
+		Starts:     6 * time.Minute,
+		Restarts:   45 * time.Second,
+		Probes:     true,
+		Remains:    "the run's empty services and subscriptions until they expire",
+		AskVersion: askVersion,
+		Java:       true,
 		Promises: registries.Promises{
 			Leads: true, Renewal: 5 * time.Second, Persistent: true, Agrees: true,
 		},
@@ -198,4 +199,25 @@ func (r statusRoutes) ask(ctx context.Context, dial registries.Dial, node regist
 		Serves: up && persistent.Leader != "",
 		Leads:  persistent.Leader == node.Address(raftPort) || persistent.Leader == self, Term: persistent.Term,
 	}, nil
+}
+
+// askVersion implements Facts.AskVersion, through the first route that the release has and the login may use.
+func askVersion(ctx context.Context, dial registries.Dial, node registries.Member) (_ string, failed error) {
+	for _, path := range []string{
+		"/nacos/v1/console/server/state", "/nacos/v3/admin/core/state", statusV1.self, statusV3.self,
+	} {
+		var state struct {
+			Version string
+			Data    struct {
+				Version    string
+				ExtendInfo struct{ Version string }
+			}
+		}
+		err := node.AskJSON(ctx, dial, httpPort, http.MethodGet, path, "", &state)
+		if version := cmp.Or(state.Version, state.Data.Version, state.Data.ExtendInfo.Version); version != "" {
+			return version, nil
+		}
+		failed = cmp.Or(failed, err)
+	}
+	return "", failed
 }

@@ -3,8 +3,11 @@
 package nats
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"path/filepath"
@@ -15,6 +18,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
+	"muster/registries/access"
 	"muster/registries/fetch"
 	"muster/registries/store"
 )
@@ -58,16 +62,17 @@ const (
 // s, longer than clients wait.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
-		Name:     "nats",
-		Versions: []string{"2.15.2"},
-		Ports:    []int{4222, 6222, 8222},
-		Scheme:   "nats://",
-		Use:      "export NATS_URL={nodes}",
-		Fetching: "a minute or two of CPU time to build",
-		Starts:   time.Minute,
-		Remains:  "the bucket " + Bucket + ", with the markers of the deleted keys",
-		Own:      true,
-		Adapter:  "registries/nats/natsclient",
+		Name:       "nats",
+		Versions:   []string{"2.15.2"},
+		Ports:      []int{4222, 6222, 8222},
+		Scheme:     "nats://",
+		Use:        "export NATS_URL={nodes}",
+		Fetching:   "a minute or two of CPU time to build",
+		Starts:     time.Minute,
+		Remains:    "the bucket " + Bucket + ", which all runs share, with markers that expire",
+		AskVersion: askVersion,
+		Own:        true,
+		Adapter:    "registries/nats/natsclient",
 		// Leases need per-message TTLs, which are new in 2.11.
 		Guest: &registries.Guest{
 			Module: module, Oldest: "2.11.0", Hear: parseLog,
@@ -171,4 +176,24 @@ func parseLog(line string) (registries.State, bool) {
 	}
 	stalled := strings.Contains(line, "stream '$G > ") && strings.Contains(line, "' has NO quorum")
 	return state, state.Serves || state.Leads || stalled
+}
+
+// askVersion implements Facts.AskVersion. A server names its version in its greeting, before any login.
+func askVersion(ctx context.Context, dial registries.Dial, node registries.Member) (string, error) {
+	if node.Access.HandshakeFirst {
+		dial = registries.Dial(access.Over(node.Access.TLS, dial))
+	}
+	conn, err := dial(ctx, "tcp", node.Address(0))
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	const maxGreeting = 1 << 16
+	greeting, err := bufio.NewReaderSize(conn, maxGreeting).ReadSlice('\n')
+	var info struct{ Version string }
+	if err == nil {
+		err = json.Unmarshal(bytes.TrimPrefix(greeting, []byte("INFO")), &info)
+	}
+	return info.Version, err
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,16 +41,17 @@ const session = 15 * time.Second
 // third of its timeout and a tick.
 func (Registry) Facts() registries.Facts {
 	return registries.Facts{
-		Name:     "zookeeper",
-		Versions: []string{"3.9.5"},
-		Ports:    []int{2181, 2888, 3888},
-		Use:      "zkCli.sh -server {nodes}",
-		Fetching: "14 MB",
-		Starts:   2 * time.Minute,
-		Restarts: 10 * time.Second,
-		Remains:  "the znode /services, and empty znodes muster-… in it if muster cannot delete them",
-		Own:      true,
-		Java:     true,
+		Name:       "zookeeper",
+		Versions:   []string{"3.9.5"},
+		Ports:      []int{2181, 2888, 3888},
+		Use:        "zkCli.sh -server {nodes}",
+		Fetching:   "14 MB",
+		Starts:     2 * time.Minute,
+		Restarts:   10 * time.Second,
+		Remains:    "the znode /services, which all services share",
+		AskVersion: askVersion,
+		Own:        true,
+		Java:       true,
 		Promises: registries.Promises{
 			Leads: true, Lease: session, Slack: 10 * time.Second, Renewal: 5 * time.Second,
 			Persistent: true, Agrees: true, Sessions: true,
@@ -110,22 +112,43 @@ func (Registry) TunedCommand(
 
 // Ask sends the four-letter word "srvr". The upper half of the zxid is the epoch.
 func (Registry) Ask(ctx context.Context, dial registries.Dial, node registries.Member) (registries.State, error) {
-	conn, err := access.Over(node.Access.TLS, dial)(ctx, "tcp", node.Address(clientPort))
+	text, err := askServer(ctx, dial, node)
 	if err != nil {
 		return registries.State{}, err
+	}
+	return parseState(text)
+}
+
+// versionLine captures the release in the answer to "srvr", without the commit that follows it.
+var versionLine = regexp.MustCompile(`(?m)^Zookeeper version: ([\d.]+)`)
+
+// askVersion implements Facts.AskVersion.
+func askVersion(ctx context.Context, dial registries.Dial, node registries.Member) (string, error) {
+	text, err := askServer(ctx, dial, node)
+	if found := versionLine.FindStringSubmatch(text); found != nil {
+		return found[1], nil
+	}
+	return "", err
+}
+
+// askServer returns a node's answer to "srvr".
+func askServer(ctx context.Context, dial registries.Dial, node registries.Member) (string, error) {
+	conn, err := access.Over(node.Access.TLS, dial)(ctx, "tcp", node.Address(clientPort))
+	if err != nil {
+		return "", err
 	}
 	defer conn.Close()
 	if deadline, limited := ctx.Deadline(); limited {
 		_ = conn.SetDeadline(deadline)
 	}
 	if _, err := io.WriteString(conn, "srvr"); err != nil {
-		return registries.State{}, err
+		return "", err
 	}
 	text, err := io.ReadAll(io.LimitReader(conn, answerLimit))
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) { // a TLS port may close without notice
-		return registries.State{}, err
+		return "", err
 	}
-	return parseState(string(text))
+	return string(text), nil
 }
 
 // answerLimit is an upper bound on the size of an answer to "srvr", in bytes.

@@ -10,7 +10,6 @@ import (
 	"io"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 
 	"muster/conformance"
@@ -18,7 +17,6 @@ import (
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
-	"muster/internal/runner/target"
 	"muster/model/pool"
 	"muster/model/progress"
 	"muster/model/run"
@@ -55,7 +53,7 @@ type Check struct {
 
 // Run replays the cases and prints the score. The error has the code exit.Unexpected if too few cases match, or if
 // muster's node has a difference that is not listed as deliberate.
-func (c Check) Run(ctx context.Context) error {
+func (c Check) Run(ctx context.Context) (err error) {
 	profiles, err := c.profiles()
 	if c.Compatible != nil {
 		err = cmp.Or(err, checkPercent("--compatible", *c.Compatible))
@@ -73,13 +71,17 @@ func (c Check) Run(ctx context.Context) error {
 		profiles = profiles[:1]
 	}
 	var results []golden.Result
+	var left error
 	if c.system.Can.StartNodes {
 		results, err = c.simulate(ctx, profiles)
-	} else if results, err = c.replayTarget(ctx, profiles[0]); err != nil {
+	} else if results, left, err = c.replayTarget(ctx, profiles[0]); err != nil {
 		err = fmt.Errorf("--target: %w", err)
 	}
 	if err := cmp.Or(err, ctx.Err()); err != nil { // the first cases alone must not pass
-		return err
+		return errors.Join(err, left)
+	}
+	if left != nil { // the score is still shown, and a difference keeps its exit code
+		defer func() { err = errors.Join(err, left) }()
 	}
 	if len(results) == 0 {
 		return fmt.Errorf("--only %q matches no case; cases have names such as v1-instance/register-defaults", c.Only)
@@ -122,37 +124,6 @@ func checkPercent(flag string, value float64) error {
 		return fmt.Errorf("%s must be a percentage from 0 to 100; got %g", flag, value)
 	}
 	return nil
-}
-
-// replayTarget replays a profile's cases against a running cluster.
-func (c Check) replayTarget(ctx context.Context, profile string) ([]golden.Result, error) {
-	urls := c.system.Target
-	var cluster conformance.Target
-	for _, url := range urls {
-		node, plain := strings.CutPrefix(url, "http://")
-		if !plain {
-			return nil, errors.New("the recordings are replayed in plain text; give the nodes' ports without TLS")
-		}
-		cluster.Nodes = append(cluster.Nodes, node)
-	}
-	err := cluster.Reach(ctx)
-	if err == nil && (c.Login.Name != "" || profile != "auth") { // the authentication cases do their own login
-		err = target.CheckLogin(ctx, urls, c.Login)
-	}
-	if err == nil && !c.IsDisposable {
-		err = refuseChanges(profile, c.Only)
-	}
-	if err != nil {
-		return nil, err
-	}
-	fmt.Fprintln(c.Stderr, "muster: warning: "+cluster.Changes(profile))
-	cluster.Login, cluster.Removed = c.Login, target.NacosAPI{URLs: urls}.Removed(ctx)
-	done := &counter{out: c.Stderr}
-	return cluster.Play(ctx, golden.Files(profile), c.Only, func(r golden.Result) {
-		if r.Needs == "" {
-			done.add(1)
-		}
-	})
 }
 
 // simulate replays the profiles' cases against the node on simulated machines.

@@ -1,7 +1,9 @@
 package live
 
 import (
+	"cmp"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -41,15 +43,18 @@ type offer struct {
 	// routes matches the HTTP paths. If it is empty, the HTTP port is closed.
 	routes      string
 	grpc, login bool
+	// grpcOf, if not nil, is another node, to which the gRPC port leads.
+	grpcOf *proxied
 	// refuses, if not nil, selects HTTP requests that the proxy answers with 400.
 	refuses func(*http.Request) bool
 }
 
 // proxied is muster's node behind a proxy.
 type proxied struct {
-	address string
-	login   scenarios.Login
-	logins  atomic.Int32
+	// back is the address of the node itself.
+	address, back string
+	login         scenarios.Login
+	logins        atomic.Int32
 	// direct bypasses the proxy.
 	direct *client.Client
 }
@@ -57,7 +62,7 @@ type proxied struct {
 func (o offer) start(t *testing.T) *proxied {
 	addresses, err := loopback.Addresses(2)
 	require.NoError(t, err)
-	back, p := addresses[0], &proxied{address: addresses[1]}
+	back, p := addresses[0], &proxied{address: addresses[1], back: addresses[0]}
 	options := node.Options{Address: back, Data: t.TempDir(), NoHealthChecks: true, Log: slog.New(slog.DiscardHandler)}
 	if o.login {
 		p.login = scenarios.Login{Name: "nacos", Password: token}
@@ -109,7 +114,7 @@ func (o offer) start(t *testing.T) *proxied {
 		}))
 	}
 	if o.grpc {
-		go forward(listen(target.GRPCAddress(p.address)), target.GRPCAddress(back))
+		go forward(listen(target.GRPCAddress(p.address)), target.GRPCAddress(cmp.Or(o.grpcOf, p).back))
 	}
 	return p
 }
@@ -157,7 +162,7 @@ func TestWatchWithoutTheOldAPI(t *testing.T) {
 		"v3 with a login": {offer{routes: "/v3/", login: true}, "", "v3"},
 		"v3 and gRPC":     {offer{routes: "/v3/", grpc: true}, "grpc", "v3"},
 		"no admin API":    {offer{routes: "/v3/client/"}, "", "v3-client"},
-		"gRPC alone":      {offer{grpc: true}, "", "grpc"},
+		"gRPC alone":      {offer{grpc: true}, "grpc", "grpc"},
 	} {
 		test := func(t *testing.T) {
 			p := c.offer.start(t)
@@ -167,6 +172,9 @@ func TestWatchWithoutTheOldAPI(t *testing.T) {
 			require.Equal(t, c.api, ran.Options["api"])
 			require.Equal(t, c.api != "grpc", r.Spec.LinearizableReads)
 			require.Contains(t, r.output(), "using Nacos's")
+			require.Equal(t, c.protocol == "grpc", strings.Contains(r.output(), target.GRPCAddress(p.address)))
+			require.Contains(t, r.output(), "the target's version is "+ran.Versions["target"])
+			require.Equal(t, c.api == "v3", ran.Versions["target"] != target.UnknownVersion, r.output())
 			require.Equal(t, c.api == "v3", strings.Contains(r.output(), "n1 leads"), r.output())
 			require.LessOrEqual(t, int(p.logins.Load()), 4, "one each for muster, the trial, the load and the clean-up")
 			for _, outage := range outages { // a busy host may cause a short one
@@ -210,9 +218,10 @@ func TestUnusableTargetIsRefusedBeforeTheLoad(t *testing.T) {
 		"no API":            {offer{routes: "/metrics"}, "", "offers no API of Nacos"},
 		"no writes":         {offer{routes: "/v3/.*/list"}, "", "no node accepts the clients' calls"},
 		"no gRPC":           {offer{routes: "/v3/"}, "grpc", "open that port, or use --protocol http"},
-		"no HTTP":           {offer{grpc: true}, "http", "offers only Nacos's gRPC API"},
+		"no HTTP":           {offer{grpc: true}, "http", "only the gRPC ports answer"},
+		"no protocol":       {offer{grpc: true}, "", "only the gRPC ports answer"},
 		"no login for v3":   {offer{routes: "/v3/", login: true}, "", "log in with --username"},
-		"no login for gRPC": {offer{grpc: true, login: true}, "", "log in with --username"},
+		"no login for gRPC": {offer{grpc: true, login: true}, "grpc", "log in with --username"},
 	} {
 		test := func(t *testing.T) {
 			p := c.offer.start(t)
@@ -247,9 +256,54 @@ func TestOtherCallsWithoutTheOldAPI(t *testing.T) {
 	_, err = operated.WithTarget(ctx, source.Spec{Live: true}, p.address, scenario)
 	require.ErrorContains(t, err, "full_heartbeats needs HTTP API v1")
 
-	var printed, warned strings.Builder
-	err = conformance.Check{Target: p.address, Only: "v2-service/", Stdout: &printed, Stderr: &warned}.Run(ctx)
-	require.Regexp(t, `^muster: warning: the replay changes .*\n.*public namespace`, warned.String())
+	var printed strings.Builder
+	err = conformance.Check{Target: p.address, Only: "v2-service/", Stdout: &printed, Stderr: io.Discard}.Run(ctx)
 	require.ErrorContains(t, err, "the server lacks the old HTTP API")
 	require.Regexp(t, `not applicable: .* does not offer HTTP v2.*\n +v2-service +\d+ of`, printed.String())
+}
+
+// holdings returns the numbers of services and instances that the node has.
+func (p *proxied) holdings(t *testing.T) (counts struct{ ServiceCount, InstanceCount int }) {
+	answer := p.direct.Send(t.Context(), client.Only(0), http.MethodGet,
+		"/nacos/v1/ns/operator/metrics?onlyStatus=false", "")
+	require.NoError(t, answer.Err)
+	require.NoError(t, json.Unmarshal([]byte(answer.Body), &counts))
+	return counts
+}
+
+func TestTheGRPCPortOfAnotherClusterIsRefused(t *testing.T) {
+	slow.Test(t, "it waits for a trial write in real time")
+	t.Parallel()
+	other := offer{}.start(t)
+	p := offer{routes: "/", grpc: true, grpcOf: other}.start(t)
+	var running sync.WaitGroup
+	var watched, replayed error
+	running.Go(func() {
+		check := conformance.Check{Target: p.address, Only: "grpc-instance/", Stdout: io.Discard, Stderr: io.Discard}
+		replayed = check.Run(t.Context())
+	})
+	_, watched = p.watch(t, "grpc")
+	running.Wait()
+	for _, err := range []error{watched, replayed} {
+		require.ErrorContains(t, err, "cannot confirm that "+target.GRPCAddress(p.address)+" is the gRPC port")
+		require.Equal(t, exit.Failed, exit.Code(err))
+	}
+	require.Zero(t, other.holdings(t))
+	require.Zero(t, p.holdings(t))
+}
+
+func TestAReplayRemovesItsServices(t *testing.T) {
+	slow.Test(t, "it replays cases in real time")
+	t.Parallel()
+	p := offer{routes: "/", grpc: true}.start(t)
+	users := model.Service{Namespace: model.DefaultNamespace, Group: model.DefaultGroup, Name: "orders"}
+	require.NoError(t, p.direct.CreateService(t.Context(), client.Only(0), users).Err)
+	before := p.holdings(t)
+	var log strings.Builder
+	check := conformance.Check{
+		Target: p.address, Only: "instance/register-", Compatible: new(1.0), Stdout: io.Discard, Stderr: &log,
+	}
+	require.NoError(t, check.Run(t.Context()))
+	require.Contains(t, log.String(), "cleaned up")
+	require.Equal(t, before, p.holdings(t))
 }

@@ -28,7 +28,8 @@ func (p *proxied) runScripts(
 	s := WatchScenario()
 	s.Load = model.Load{Timeout: 10 * time.Second, BeatInterval: 5 * time.Second, Scripted: scripts}
 	s.Lasts, s.Expect, s.Sometimes = 3*time.Second, scenarios.Expect{verdict.Running: verdict.Holds}, nil
-	spec, err := operated.WithTarget(t.Context(), source.Spec{Live: true, Login: p.login}, p.address, s)
+	spec := source.Spec{Live: true, Login: p.login, Variant: source.Variant{Protocol: string(scripts[0].Protocol)}}
+	spec, err := operated.WithTarget(t.Context(), spec, p.address, s)
 	require.NoError(t, err)
 	var printed strings.Builder
 	on, fitted, err := open.Prepare(t.Context(), spec, []scenarios.Scenario{s}, &sharedWriter{to: &printed})
@@ -114,5 +115,5 @@ func TestCleanUpWarnsAfterAnInterrupt(t *testing.T) {
 	result, log := p.runScripts(t, func() bool { return closed(registered) }, disabledInstance(model.HTTP))
 	require.ErrorIs(t, result.Err, context.Canceled)
 	require.Regexp(t,
-		`warning: the clean-up of the namespace muster-\w+ is incomplete: could not remove 10.3.0.1:`, log)
+		`warning: the clean-up of the namespace muster-\w+ is incomplete: .*could not remove 10.3.0.1:`, log)
 }

@@ -14,6 +14,7 @@ import (
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system/source"
+	"muster/internal/runner/target"
 	"muster/model"
 	"muster/model/run"
 	"muster/registries"
@@ -62,6 +63,9 @@ func (s Session) printCommands(ctx context.Context, scenario scenarios.Scenario,
 	var text strings.Builder
 	fmt.Fprintf(&text, "# %s with seed %d. Nothing has run.\n", scenario.Name, seed)
 	fmt.Fprintf(&text, "# It takes about %.0f s plus the time of your commands, and %s.\n", r.now.Seconds(), r.harm())
+	if scenario.Load.UsesGRPC() {
+		fmt.Fprintf(&text, "# %s. A real run first confirms these addresses.\n", target.DescribeGRPC(s.Spec.Target))
+	}
 	text.WriteString("# Roles are examples: here the first running node leads. Slow commands postpone later steps.\n")
 	for i, step := range r.steps {
 		if step.Skipped != "" {

@@ -14,6 +14,7 @@ import (
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/target"
+	"muster/model"
 	"muster/model/run"
 	"muster/registries/access"
 )
@@ -64,6 +65,10 @@ func (o UndoOffer) remove(ctx context.Context, d target.Data) error {
 	if d.System != "" {
 		spec.System = d.System
 		spec.Registry = ""
+	}
+	if d.Load.UsesGRPC() {
+		fmt.Fprintln(o.Output, target.DescribeGRPC(d.URLs))
+		spec.Protocol = string(model.GRPC) // through these ports, only what they list of the run is removed
 	}
 	spec, err = operated.WithTarget(ctx, spec, addresses)
 	if err != nil {

@@ -69,6 +69,10 @@ type Target struct {
 	// heard is the function given to Listen, or nil.
 	heard  func(run.LogLine)
 	writes target.Writes
+	// version is what the nodes have reported before the load.
+	version string
+	// uncleaned is the error of the clean-up.
+	uncleaned error
 }
 
 // ParseTargets parses a list such as "a:8848,b:8848", as access.ParseAddresses does, and returns base URLs.
@@ -114,6 +118,7 @@ func (t *Target) Boot(
 	if modes := confined.ReadModes; t.system.Can.SpeakNacos { // fitting has removed the reads that the nodes lack
 		t.system.Traits.OnlyLocalReads = len(modes) > 0 && !slices.Contains(modes, model.ReadLinearizable)
 	}
+	t.askVersion(ctx)
 	t.announce(deployment.Load)
 	deployment.Load = confined
 	var machines []run.Machine
@@ -136,6 +141,26 @@ func (t *Target) Boot(
 	}
 	t.load.start(&t.stopwatch, deployment.Load.WarmUp, []*process{t.clients})
 	return append(machines, run.Machine{Name: targetClients, Address: "", Role: "workload"}), nil
+}
+
+// versionOfTarget is the key in run.Run.Versions for what the nodes report.
+const versionOfTarget = "target"
+
+// askVersion shows and notes the nodes' version. Later it adds another one, such as that of an upgrade.
+func (t *Target) askVersion(ctx context.Context) {
+	version, line := target.Version(ctx, t.system.Server.Driver.Facts(), t.data.URLs, t.options.Access)
+	isNew := func(one string) bool {
+		return one != target.UnknownVersion && !slices.Contains(strings.Split(t.version, ", "), one)
+	}
+	switch {
+	case t.version == "":
+		t.version = version
+	case slices.ContainsFunc(strings.Split(version, ", "), isNew):
+		t.version += ", then " + version
+	default:
+		return
+	}
+	fmt.Fprintln(t.options.Log, line)
 }
 
 func (t *Target) scope() target.Scope { return target.ScopeOf(t.data.Token) }
@@ -208,17 +233,19 @@ func (t *Target) EndClients() error {
 	return err
 }
 
-// Finish ends the workload and empties the run's namespace.
+// Finish ends the workload and empties the run's namespace. Close reports if that has failed, so that the run is still
+// judged in full.
 func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	t.news.release()
 	if t.clients == nil {
 		return scenarios.Ending{}, nil
 	}
-	failed := []error{t.EndClients()}
+	ended := t.EndClients()
 	host, spent := t.load.end(), t.clients.spent()
-	if err := t.clean(ctx); err != nil {
-		failed = append(failed, err)
-	}
+	t.uncleaned = t.clean(ctx)
+	t.askVersion(ctx)
+	versions := stage.Versions()
+	versions[versionOfTarget] = t.version
 	guests, err := Programs{Workload: t.options.Workload}.identify()
 	options := map[string]string{
 		"target": strings.Join(t.data.URLs, ","), "target-registry": t.system.Server.Name, "namespace": t.Namespace(),
@@ -227,16 +254,19 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if t.options.Access.API != "" {
 		options[optionAPI] = string(t.options.Access.API)
 	}
+	if t.uncleaned != nil {
+		options[OptionUncleaned] = t.uncleaned.Error()
+	}
 	return scenarios.Ending{
 		Guests:     guests,
-		Versions:   stage.Versions(),
+		Versions:   versions,
 		Options:    options,
 		Flags:      t.flags(),
 		CPU:        spent,
 		Host:       host,
 		Weaknesses: t.system.Weaknesses,
 		Traits:     t.system.Traits,
-	}, errors.Join(append(failed, err)...)
+	}, errors.Join(ended, err)
 }
 
 // environment returns a workload's environment. It has the given login instead of any login in the user's environment.
@@ -253,11 +283,11 @@ func (t *Target) flags() []string {
 	return append(flags, t.options.Flags...)
 }
 
-// Close kills the workload if it still runs.
+// Close kills the workload if it still runs. It fails if the clean-up has.
 func (t *Target) Close() error {
 	t.load.end()
 	if t.clients == nil {
 		return nil
 	}
-	return t.clients.kill()
+	return errors.Join(t.clients.kill(), t.uncleaned)
 }

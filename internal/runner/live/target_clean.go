@@ -11,6 +11,9 @@ import (
 	"muster/model/run"
 )
 
+// OptionUncleaned names the option of a run that says why its clean-up has failed, if it has.
+const OptionUncleaned = "uncleaned"
+
 // announce says where the clients of a load will write. The load has the scenario's names.
 func (t *Target) announce(load model.Load) {
 	fmt.Fprintf(t.options.Log, "the clients write to the namespace %s\n", t.Namespace())
@@ -51,7 +54,7 @@ func (t *Target) clean(ctx context.Context) error {
 	case t.entry == nil:
 	case err != nil:
 		t.entry.Keep()
-		fmt.Fprintln(t.options.Log, "once the cluster works again, muster live --undo run removes the rest")
+		fmt.Fprintln(t.options.Log, "once all nodes work again, muster live --undo run removes the rest")
 	default:
 		err = t.entry.Forget()
 	}

@@ -2,7 +2,6 @@ package operated
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"muster/internal/runner/live"
@@ -14,8 +13,8 @@ import (
 	"muster/scenarios"
 )
 
-// WithTarget adds --target to a spec. It contacts the cluster only if the scenarios may run there. It selects gRPC
-// for a cluster that offers nothing else.
+// WithTarget adds --target to a spec. It contacts the cluster only if the scenarios may run there. Nothing shows
+// whose gRPC ports those of a cluster without an HTTP API are, so the spec must ask for them.
 func WithTarget(
 	ctx context.Context, spec source.Spec, addresses string, chosen ...scenarios.Scenario,
 ) (_ source.Spec, err error) {
@@ -40,11 +39,10 @@ func WithTarget(
 	if err != nil {
 		return spec, fmt.Errorf("--target: %w", err)
 	}
-	if cluster.Access.API == access.GRPCOnly {
-		if spec.Protocol == string(model.HTTP) {
-			return spec, errors.New("--protocol http: the target offers only Nacos's gRPC API; leave out the flag")
-		}
-		spec.Protocol = string(model.GRPC)
+	if cluster.Access.API == access.GRPCOnly && spec.Protocol != string(model.GRPC) {
+		return spec, fmt.Errorf("--target: no HTTP API of Nacos works at every node, and only the gRPC ports answer "+
+			"(%s); correct the addresses, or use muster live --protocol grpc if those ports are your cluster's",
+			target.DescribeGRPC(cluster.URLs))
 	}
 	spec.Target = cluster.URLs
 	spec.Access = cluster.Access

@@ -98,9 +98,9 @@ func (c Cluster) probe(ctx context.Context, config *tls.Config, offset int) erro
 }
 
 // TryClients makes each kind of call once at each node, with the clients in the program workload. It returns an error
-// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that, and unless an
-// adapter keeps namespaces apart. It only writes other failures to log, because the run judges them. It also writes
-// there which of Nacos's APIs the clients use.
+// if TLS, the login, a permission or the API is wrong, since a run would blame the cluster for that. It also requires
+// that an adapter keeps namespaces apart, and that each gRPC port leads to this cluster. It only writes other failures
+// to log, because the run judges them. It also writes there which of Nacos's APIs and addresses the clients use.
 func (c Cluster) TryClients(ctx context.Context, workload string, protocol model.Protocol, log io.Writer) error {
 	grpc := c.speaksNacos() && protocol == model.GRPC
 	if grpc && c.Access.GRPC != nil {
@@ -111,10 +111,31 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	if c.speaksNacos() {
 		fmt.Fprintln(log, describeAPI(c.Access, protocol))
 	}
-	failures, err := c.runCheck(ctx, workload, protocol, log)
-	if err != nil || len(failures) == 0 {
-		return err
+	var flags []string
+	if grpc {
+		fmt.Fprintln(log, DescribeGRPC(c.URLs))
+		flags = []string{"--confirm", string(c.httpAPI(ctx))}
 	}
+	failures, failed := c.runCheck(ctx, workload, protocol, log, flags...)
+	if len(failures) == 0 {
+		return failed
+	}
+	return errors.Join(c.explain(ctx, failures, grpc, log), failed)
+}
+
+// httpAPI returns the HTTP API that all nodes offer, or else that of the first node which has one, or "".
+func (c Cluster) httpAPI(ctx context.Context) access.API {
+	if c.Access.API != access.GRPCOnly {
+		return cmp.Or(c.Access.API, access.V1)
+	}
+	return cmp.Or(atEach(ctx, c.URLs, func(ctx context.Context, url string) access.API {
+		api, _ := NacosAPI{URLs: []string{url}, Access: c.Access}.detectHTTP(ctx)
+		return api
+	})...)
+}
+
+// explain returns the error of TryClients for some failures, or else writes them to log.
+func (c Cluster) explain(ctx context.Context, failures []failure, grpc bool, log io.Writer) (err error) {
 	for _, f := range failures {
 		if f.Denied {
 			return fmt.Errorf("%s: %s; %s", hostOf(c.URLs[f.Node]), f.Error, c.Access.LoginAdvice())
@@ -129,17 +150,20 @@ func (c Cluster) TryClients(ctx context.Context, workload string, protocol model
 	if err != nil {
 		return err
 	}
-	if first := failures[0]; first.Fatal {
+	if grpc {
+		if err := c.nacos().CheckGRPC(ctx); err != nil {
+			return fmt.Errorf("%w; open that port, or use --protocol http", err)
+		}
+	}
+	switch first := failures[0]; {
+	case first.Fatal && grpc:
+		return fmt.Errorf("%w, or use --protocol http", Unconfirmed(c.URLs[first.Node], first.Error))
+	case first.Fatal:
 		return fmt.Errorf("trying the adapter at %s: %s", hostOf(c.URLs[first.Node]), first.Error)
 	}
 	// A server's error may pass, unlike a refusal, a malformed answer or a closed port.
 	mayPass := func(f failure) bool { return f.Status >= http.StatusInternalServerError || f.Status == 0 && !grpc }
 	if c.speaksNacos() && len(failures) == len(c.URLs) && !slices.ContainsFunc(failures, mayPass) {
-		if grpc {
-			if err := c.nacos().CheckGRPC(ctx); err != nil {
-				return fmt.Errorf("%w; open that port, or use --protocol http", err)
-			}
-		}
 		return fmt.Errorf("no node accepts the clients' calls: %s: %s", hostOf(c.URLs[0]), failures[0].Error)
 	}
 	for _, f := range failures {
@@ -154,7 +178,7 @@ func (c Cluster) DeniesPersistent(ctx context.Context, workload string, log io.W
 	failures, err := c.runCheck(ctx, workload, model.HTTP, log, "--persistent")
 	for _, f := range failures {
 		if f.Denied {
-			return "the login may not write without a lease, see docs/reference/live-clusters.md: " + f.Error, nil
+			return "the login may not write without a lease, see docs/reference/live-clusters.md: " + f.Error, err
 		}
 		if f.Fatal {
 			return "", fmt.Errorf("trying the adapter with a persistent instance: %s", f.Error)
@@ -187,7 +211,7 @@ func (c Cluster) command(ctx context.Context, workload string, flags ...string) 
 	return command
 }
 
-// runCheck runs workload --check, and writes to log what that could not remove.
+// runCheck runs workload --check. The error says what that could not remove. After an interrupt, log is told instead.
 func (c Cluster) runCheck(
 	ctx context.Context, workload string, protocol model.Protocol, log io.Writer, flags ...string,
 ) ([]failure, error) {
@@ -197,15 +221,16 @@ func (c Cluster) runCheck(
 	command := c.command(ctx, workload, append(flags, "--check", string(cmp.Or(protocol, model.HTTP)))...)
 	var stderr bytes.Buffer
 	command.Stderr = &stderr
-	output, err := command.Output()
-	for line := range strings.Lines(stderr.String()) {
-		if event, _ := run.ParseNodeEvent("", run.LogLine{Text: line}); event.Text("level") == slog.LevelWarn.String() {
-			fmt.Fprintf(log, "muster: warning: the clean-up of the namespace %s is incomplete: %s\n",
-				event.Text("namespace"), words.OneLine(event.Text("error")))
+	output, failed := command.Output()
+	if failed != nil {
+		problem, isLogged := loggedError(stderr.Bytes(), failed)
+		if isLogged && ctx.Err() != nil {
+			fmt.Fprintln(log, "muster: warning:", problem)
 		}
-	}
-	if err != nil {
-		return nil, cmp.Or(ctx.Err(), fmt.Errorf("trying the clients: %w: %s", err, bytes.TrimSpace(stderr.Bytes())))
+		if failed = ctx.Err(); failed != nil {
+			return nil, failed
+		}
+		failed = fmt.Errorf("trying the clients: %s", problem)
 	}
 	var failures []failure
 	for line := range bytes.Lines(output) {
@@ -216,5 +241,16 @@ func (c Cluster) runCheck(
 		f.Error = words.OneLine(strings.ReplaceAll(f.Error, "not done: ", ""))
 		failures = append(failures, f)
 	}
-	return failures, nil
+	return failures, failed
+}
+
+// loggedError returns the error in the log of a workload that has failed. Without one, it describes the failure.
+func loggedError(log []byte, failure error) (problem string, isLogged bool) {
+	for line := range strings.Lines(string(log)) {
+		event, _ := run.ParseNodeEvent("", run.LogLine{Text: line})
+		if event.Text("level") == slog.LevelError.String() {
+			return words.OneLine(event.Text("error")), true
+		}
+	}
+	return fmt.Sprintf("%v: %s", failure, bytes.TrimSpace(log)), false
 }

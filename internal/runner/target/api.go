@@ -18,7 +18,7 @@ func describeAPI(a access.Access, protocol model.Protocol) string {
 		text = "HTTP API v3"
 	}
 	if protocol == model.GRPC {
-		text = "gRPC API for the clients, and its " + text + " to observe and clean up"
+		text = "gRPC API, and its " + text + " for the other clients and the clean-up"
 	}
 	if a.API == access.V3Client {
 		text += "\nthe admin API is closed, so " + limited + "\nto use it, " + a.LoginAdvice()

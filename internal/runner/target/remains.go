@@ -2,13 +2,11 @@ package target
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -90,7 +88,8 @@ type Cleaner struct {
 	Log io.Writer
 }
 
-// Remove reverts writes, and empties the run's namespaces. It fails if an instance without a lease may be left.
+// Remove reverts writes, and empties the run's namespaces. It fails unless a look at every node, over each protocol
+// of the load, finds nothing of the run.
 func (c Cleaner) Remove(ctx context.Context, d Data, writes *Writes) error {
 	written, err := writes.toRevert(ScopeOf(d.Token))
 	if err != nil {
@@ -110,30 +109,13 @@ func (c Cleaner) warn(namespace, problem string) {
 
 // empty reverts writes, and removes what one of the run's namespaces still lists.
 func (c Cleaner) empty(ctx context.Context, d Data, namespace string, written []byte) error {
-	var problems []string
 	output, err := c.runWorkload(ctx, d, namespace, written)
-	failure := fmt.Sprintf("%v: %s", err, bytes.TrimSpace(output))
-	for line := range strings.Lines(string(output)) {
-		event, _ := run.ParseNodeEvent("", run.LogLine{Text: line})
-		switch event.Text("level") {
-		case slog.LevelWarn.String():
-			problems = append(problems, cmp.Or(event.Text("error"), event.Name))
-		case slog.LevelError.String():
-			failure = cmp.Or(event.Text("error"), failure)
-		}
-	}
 	if err != nil {
-		problems = append(problems, failure)
-	}
-	if len(problems) == 0 {
-		fmt.Fprintf(c.Log, "cleaned up the namespace %s\n", words.OneLine(namespace))
-	}
-	for _, problem := range problems {
+		problem, _ := loggedError(output, err)
 		c.warn(namespace, problem)
+		return fmt.Errorf("the namespace %s of the target is not known to be empty", namespace)
 	}
-	if err != nil {
-		return fmt.Errorf("emptying the namespace %s of the target: %s", namespace, words.OneLine(failure))
-	}
+	fmt.Fprintf(c.Log, "cleaned up the namespace %s\n", words.OneLine(namespace))
 	return nil
 }
 
@@ -144,13 +126,11 @@ func (c Cleaner) runWorkload(ctx context.Context, d Data, namespace string, writ
 	if also := d.Load.ServersAlsoIn; also != "" {
 		arguments = append(arguments, "--also-in", also)
 	}
-	if !d.listsServices() {
-		load, err := json.Marshal(d.Load)
-		if err != nil {
-			return nil, err
-		}
-		arguments = append(arguments, "--load", string(load))
+	load, err := json.Marshal(d.Load)
+	if err != nil {
+		return nil, err
 	}
+	arguments = append(arguments, "--load", string(load))
 	command := exec.CommandContext(ctx, c.Workload, arguments...)
 	command.Env = c.Environment
 	command.Stdin = bytes.NewReader(written)

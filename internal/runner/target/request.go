@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"muster/model/words"
 )
 
 const (
@@ -119,6 +121,21 @@ func GRPCAddress(address string) string {
 	host, digits, _ := net.SplitHostPort(address)
 	port, _ := strconv.Atoi(digits)
 	return net.JoinHostPort(host, strconv.Itoa(port+GRPCOffset))
+}
+
+// DescribeGRPC names the gRPC addresses that muster derives from the base URLs of some nodes.
+func DescribeGRPC(urls []string) string {
+	var pairs []string
+	for _, url := range urls {
+		pairs = append(pairs, GRPCAddress(hostOf(url))+" for "+hostOf(url))
+	}
+	return fmt.Sprintf("gRPC is at each port plus %d: %s", GRPCOffset, strings.Join(pairs, ", "))
+}
+
+// Unconfirmed returns the error for a node whose gRPC port is not known to lead to its cluster.
+func Unconfirmed(url, cause string) error {
+	return fmt.Errorf("cannot confirm that %s is the gRPC port of %s: %s; make both ports lead to the same node",
+		GRPCAddress(hostOf(url)), hostOf(url), words.OneLine(cause))
 }
 
 // CheckGRPC returns an error unless every node has a gRPC server at the port for clients.

@@ -12,7 +12,6 @@ import (
 
 	"muster/nodes/client/login"
 	"muster/registries/access"
-	"muster/scenarios"
 )
 
 // timeout limits one request to a node.
@@ -53,15 +52,4 @@ func logIn(ctx context.Context, urls []string, a access.Access) (access.Access, 
 	}
 	a.Session = session
 	return a, nil
-}
-
-// CheckLogin returns an error unless the Nacos nodes at some base URLs accept a login. For an empty login, they must
-// offer an API to anonymous clients.
-func CheckLogin(ctx context.Context, urls []string, who scenarios.Login) (err error) {
-	if who.Name == "" {
-		_, err = NacosAPI{URLs: urls}.Detect(ctx)
-	} else {
-		_, err = logIn(ctx, urls, access.Access{Username: who.Name, Password: who.Password})
-	}
-	return err
 }

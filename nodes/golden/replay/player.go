@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/model/api"
 	"muster/nodes/client/login"
 	"muster/nodes/golden"
 )
@@ -19,6 +20,9 @@ const pause = 100 * time.Millisecond
 
 // Player replays recordings. Create it with NewPlayer.
 type Player struct {
+	// Sends, if not nil, is called concurrently before each step. run is the attempt's value of ${run}.
+	Sends func(run string, step api.Step)
+
 	nodes    []string
 	here     string
 	rewriter rewriter
@@ -85,6 +89,9 @@ func (p *Player) Play(c golden.Case) []golden.Difference {
 		s, err := run.names.read(raw)
 		if err != nil {
 			return append(found, failed(err)...)
+		}
+		if p.Sends != nil {
+			p.Sends(run.names["run"], s.Step)
 		}
 		what, differences := run.step(s, raw)
 		run.stepped = time.Now()

@@ -187,7 +187,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	return explain(err)
 }
 
-// Deregister deletes the key. Its lease is left to expire.
+// Deregister deletes the key. Its lease stays until it expires, or until RevokeLeases.
 func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
 	at, err := c.at(node)
 	if err != nil {

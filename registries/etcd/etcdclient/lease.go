@@ -34,6 +34,7 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	if err != nil {
 		return false, fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, denied(err))
 	}
+	noteUse(granted.ID)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.earlier[key] == clientv3.NoLease { // otherwise the present lease may still be alive
@@ -98,6 +99,8 @@ func keepAlive(ctx context.Context, at *clientv3.Client, lease clientv3.LeaseID)
 	answer, err := stream.Recv()
 	if err == nil && answer.TTL <= 0 {
 		err = rpctypes.ErrLeaseNotFound
+	} else {
+		noteUse(lease)
 	}
 	return err
 }
@@ -114,6 +117,7 @@ func (c *client) replaceLease(ctx context.Context, at *clientv3.Client, key stri
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if err == nil {
+		noteUse(granted.ID)
 		c.earlier[key], c.leases[key] = c.leases[key], granted.ID
 	}
 }

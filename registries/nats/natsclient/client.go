@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -182,6 +183,34 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 		return c.withLease(ctx, key, func(l *lease) error { return l.deregister(ctx, at) })
 	}
 	return explain(at.bucket.Delete(ctx, key))
+}
+
+// RemoveNamespace makes the keys of a namespace expire. The marker of a deleted key would otherwise stay for ever. A
+// purge of each key needs only the permission to write it.
+func (c *client) RemoveNamespace(ctx context.Context, node int, namespace string) error {
+	at, err := c.at(ctx, node)
+	if err != nil {
+		return err
+	}
+	watcher, err := at.bucket.WatchAll(ctx, jetstream.MetaOnly())
+	if err != nil {
+		return forbidden(at.js.Conn(), err)
+	}
+	defer watcher.Stop()
+	for entry := range watcher.Updates() {
+		if entry == nil { // the library's mark for the end of the initial values
+			return nil
+		}
+		encoded, _, _ := strings.Cut(entry.Key(), ".")
+		service, _ := base64.RawURLEncoding.DecodeString(encoded) // another's key need not be valid
+		if entry.Operation() == jetstream.KeyValuePurge || !strings.HasPrefix(string(service), namespace+"/") {
+			continue
+		}
+		if err := at.bucket.Purge(ctx, entry.Key(), jetstream.PurgeTTL(time.Second)); err != nil {
+			return forbidden(at.js.Conn(), err)
+		}
+	}
+	return cmp.Or(ctx.Err(), natsgo.ErrConnectionClosed)
 }
 
 // List reads a snapshot. Any replica may serve it.

@@ -188,7 +188,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 	})
 }
 
-// RemoveNamespace removes a namespace's znodes, as far as the login may. The parents of instances never expire.
+// RemoveNamespace removes a namespace's znodes. The parents of instances never expire.
 func (c *client) RemoveNamespace(ctx context.Context, node int, namespace string) error {
 	s, err := c.session(node)
 	if err != nil {
@@ -208,7 +208,7 @@ func (s *session) removeTree(at string) error {
 	if err == nil {
 		err = s.Delete(at, -1)
 	}
-	if errors.Is(err, zk.ErrNoNode) || errors.Is(err, zk.ErrNoAuth) {
+	if errors.Is(err, zk.ErrNoNode) {
 		return nil
 	}
 	return err

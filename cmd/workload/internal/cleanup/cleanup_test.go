@@ -1,11 +1,9 @@
 package cleanup_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"testing"
 	"testing/synctest"
@@ -29,8 +27,6 @@ type stage struct {
 
 func nodeAddress(number int) string { return fmt.Sprintf("10.0.0.%d:8848", number+1) }
 
-var noLog = slog.New(slog.DiscardHandler)
-
 // leftovers returns a stage on which a run has left something, and the job that is to clean it up.
 func leftovers(t *testing.T) (stage, cleanup.Job) {
 	s := stage{clienttest.New(t), clienttest.NewRegistry()}
@@ -48,13 +44,12 @@ func leftovers(t *testing.T) (stage, cleanup.Job) {
 	_, err := clients.Process{Config: worker.Config{Cluster: cluster, Load: load, Seed: 7}}.Run(ctx, io.Discard)
 	require.NoError(t, err)
 	require.Equal(t, 4, s.registry.Services())
-	return s, cleanup.Job{Cluster: cluster, Log: noLog}
+	return s, cleanup.Job{Cluster: cluster}
 }
 
 func TestClean(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, job := leftovers(t)
-		s.Stop(nodeAddress(0))
 		failures := 5
 		s.registry.Disturb(func(_ int, r *http.Request) clienttest.Disturbance {
 			if failures--; failures >= 0 {
@@ -62,12 +57,23 @@ func TestClean(t *testing.T) {
 			}
 			return clienttest.Nothing
 		})
-		var log bytes.Buffer
-		job.Log = slog.New(slog.NewJSONHandler(&log, nil))
 		require.NoError(t, job.Run(t.Context(), "a-run-of-its-own"))
-		require.Zero(t, s.registry.Services(), "although one node is down, and others fail now and then")
-		require.Contains(t, log.String(), "workload.cleaned")
+		require.Zero(t, s.registry.Services(), "although the nodes fail now and then")
 	})
+}
+
+func TestCleanNeedsALookAtEveryAddress(t *testing.T) {
+	for want, prepare := range map[string]func(stage, *cleanup.Job){
+		"at 10.0.0.3:8848: list":                  func(s stage, _ *cleanup.Job) { s.Stop(nodeAddress(2)) },
+		"at the gRPC port of 10.0.0.1:8848: list": func(_ stage, j *cleanup.Job) { j.Load.Protocol = model.GRPC },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s, job := leftovers(t)
+			prepare(s, &job)
+			require.ErrorContains(t, job.Run(t.Context(), "a-run-of-its-own"), want)
+			require.Zero(t, s.registry.Services())
+		})
+	}
 }
 
 func TestCleanSaysWhatIsLeft(t *testing.T) {
@@ -86,6 +92,6 @@ func TestCleanSaysWhatIsLeft(t *testing.T) {
 }
 
 func TestCleanKeepsOffTheDefaultNamespace(t *testing.T) {
-	err := cleanup.Job{Log: noLog}.Run(t.Context(), "public")
+	err := cleanup.Job{}.Run(t.Context(), "public")
 	require.ErrorContains(t, err, "refusing to empty the shared default namespace")
 }

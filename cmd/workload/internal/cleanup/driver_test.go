@@ -25,6 +25,8 @@ type storingDriver struct {
 	registries.Client
 	down   int
 	stored map[model.Service][]model.Instance
+	// keeps makes it acknowledge a deregistration without an effect.
+	keeps bool
 }
 
 func (d *storingDriver) Facts() registries.Facts                               { return registries.Facts{} }
@@ -39,7 +41,7 @@ func (d *storingDriver) List(_ context.Context, node int, s model.Service, _ mod
 }
 
 func (d *storingDriver) Deregister(ctx context.Context, _ int, s model.Service, i model.Instance) error {
-	if err := ctx.Err(); err != nil {
+	if err := ctx.Err(); err != nil || d.keeps {
 		return err
 	}
 	d.stored[s] = slices.DeleteFunc(d.stored[s], func(other model.Instance) bool { return other.Port == i.Port })
@@ -47,11 +49,12 @@ func (d *storingDriver) Deregister(ctx context.Context, _ int, s model.Service, 
 }
 
 func threeNodesOf(driver protocol.Driver) protocol.Cluster {
-	return protocol.Cluster{Nodes: make([]protocol.Node, 3), Driver: driver}
+	nodes := []protocol.Node{{URL: "http://a:1"}, {URL: "http://b:1"}, {URL: "http://c:1"}}
+	return protocol.Cluster{Nodes: nodes, Driver: driver}
 }
 
 func TestCleanWithDriver(t *testing.T) {
-	for down, failure := range []string{"", "", "instances without a lease may be left"} {
+	for down, failure := range []string{"", "at a:1: list", "at b:1: list"} {
 		synctest.Test(t, func(t *testing.T) {
 			mine := model.Service{Namespace: "mine", Group: model.DefaultGroup, Name: "persistent-2"}
 			theirs := model.Service{Namespace: "theirs", Group: model.DefaultGroup, Name: "persistent-2"}
@@ -60,7 +63,7 @@ func TestCleanWithDriver(t *testing.T) {
 				mine: {{Port: 1}, {Port: 2}}, theirs: {{Port: 1}}, leased: {{Port: 1, Ephemeral: true}},
 			}}
 			load := model.Load{PersistentClients: 1, PersistentServices: 2, EphemeralServices: 1}
-			job := cleanup.Job{Cluster: threeNodesOf(driver), Load: load, Log: noLog}
+			job := cleanup.Job{Cluster: threeNodesOf(driver), Load: load}
 			if err := job.Run(t.Context(), "mine"); failure == "" {
 				require.NoError(t, err)
 			} else {
@@ -73,12 +76,14 @@ func TestCleanWithDriver(t *testing.T) {
 	}
 }
 
-func TestCleanWithDriverLetsUnreachableLeasesExpire(t *testing.T) {
+func TestCleanDoesNotTrustAnAcknowledgement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		job := cleanup.Job{
-			Cluster: threeNodesOf(&storingDriver{down: 3}), Load: model.Load{EphemeralServices: 1}, Log: noLog,
-		}
-		require.NoError(t, job.Run(t.Context(), "mine"))
+		leased := model.Service{Namespace: "mine", Group: model.DefaultGroup, Name: "ephemeral-1"}
+		driver := &storingDriver{keeps: true, stored: map[model.Service][]model.Instance{
+			leased: {{IP: "10.1.0.1", Port: 1, Ephemeral: true}},
+		}}
+		job := cleanup.Job{Cluster: threeNodesOf(driver), Load: model.Load{EphemeralServices: 1}}
+		require.ErrorContains(t, job.Run(t.Context(), "mine"), "still listed: 10.1.0.1:1 of "+leased.String())
 	})
 }
 
@@ -102,14 +107,18 @@ func TestAnInterruptedCheckRemovesItsInstanceOrFails(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			defer interrupt()
 			stored := map[model.Service][]model.Instance{}
-			driver := interruptedDriver{&storingDriver{down: down, stored: stored}, interrupt}
+			storing := &storingDriver{stored: stored}
+			driver := interruptedDriver{storing, func() {
+				storing.down = down
+				interrupt()
+			}}
 			cluster := protocol.Cluster{Nodes: []protocol.Node{{Name: "n1", URL: "http://127.0.0.1:1"}}, Driver: driver}
 			persistent := trial.CheckOptions{Persistent: true}
-			err := trial.Check(ctx, cluster, model.HTTP, persistent, io.Discard, noLog)
+			err := trial.Check(ctx, cluster, model.HTTP, persistent, io.Discard)
 			require.Len(t, stored, 1)
 			for service, left := range stored {
 				if down > 0 {
-					require.ErrorContains(t, err, service.Namespace+": instances without a lease may be left")
+					require.ErrorContains(t, err, service.Namespace+" is incomplete")
 				} else {
 					require.NoError(t, err)
 					require.Empty(t, left)

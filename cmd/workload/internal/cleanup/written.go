@@ -1,8 +1,10 @@
 package cleanup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -44,10 +46,6 @@ func expires(write model.Record) bool { return write.Instance != nil && write.In
 
 func lasts(write model.Record) bool { return !expires(write) }
 
-func isPersistentInstance(write model.Record) bool {
-	return write.Instance != nil && !write.Instance.Ephemeral
-}
-
 // undoAll reverts writes without looking for them first: Nacos's lists omit disabled instances, and some omit other
 // clusters. It tries the nodes in turn, and returns the writes that none has reverted, with the last error.
 func (c *cleaner) undoAll(ctx context.Context, writes []model.Record) (left []model.Record, err error) {
@@ -73,24 +71,24 @@ func (c *cleaner) undo(ctx context.Context, node int, write model.Record) client
 	case write.Call == model.CreateNamespace:
 		return c.removeNamespace(ctx, node, write.Service.Namespace)
 	case expires(write) && c.OnlyGRPC():
-		return client.Answer{} // it has ended with the connection that registered it
+		return client.Answer{} // it ends with the connection that registered it
 	}
 	write.Call = model.Deregister
 	_, answer := c.AtNode(ctx, node, write)
 	return answer
 }
 
-// removeNamespace deletes a namespace. It also succeeds if the node refuses because there is none.
+// removeNamespace deletes a namespace, and succeeds if the node then does not list it.
 func (c *cleaner) removeNamespace(ctx context.Context, node int, namespace string) client.Answer {
 	answer := c.HTTP.DeleteNamespace(ctx, client.Only(node), namespace)
-	if answer.Err == nil || answer.Status == 0 {
+	if answer.Status == 0 {
 		return answer
 	}
 	names, listed := c.HTTP.ListNamespaces(ctx, client.Only(node))
-	if listed.Err == nil && !slices.Contains(names, namespace) {
-		return listed
+	if slices.Contains(names, namespace) {
+		listed.Err = cmp.Or(answer.Err, errors.New("it is still listed"))
 	}
-	return answer
+	return listed
 }
 
 // maxNamed limits the writes that an error names.
@@ -101,6 +99,11 @@ func notUndone(writes []model.Record, cause error) error {
 	if len(writes) == 0 {
 		return nil
 	}
+	return fmt.Errorf("could not remove %s: %w", describe(writes), cause)
+}
+
+// describe names what some writes have created.
+func describe(writes []model.Record) string {
 	var names []string
 	for _, write := range writes[:min(len(writes), maxNamed)] {
 		if write.Instance == nil {
@@ -112,5 +115,5 @@ func notUndone(writes []model.Record, cause error) error {
 	if more := len(writes) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("and %d more", more))
 	}
-	return fmt.Errorf("could not remove %s: %w", strings.Join(names, ", "), cause)
+	return strings.Join(names, ", ")
 }

@@ -93,6 +93,7 @@ func (p Process) Run(parent context.Context, output io.Writer) (operations int, 
 	working.Wait()
 	if p.Withdraws {
 		withdraw(actors)
+		p.Cluster.RevokeLeases(p.Load)
 	}
 	if cause := context.Cause(ctx); cause != context.Cause(parent) {
 		err = cause

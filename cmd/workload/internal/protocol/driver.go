@@ -49,6 +49,27 @@ func (c Cluster) ConnectDriver(load model.Load, timeout time.Duration) (registri
 	})
 }
 
+// revokeTimeout limits RevokeLeases.
+const revokeTimeout = 3 * time.Second
+
+// RevokeLeases ends the leases of all clients of this process, if the cluster's driver has leases that outlive their
+// instances. One that it cannot revoke expires.
+func (c Cluster) RevokeLeases(load model.Load) {
+	if c.Driver == nil {
+		return
+	}
+	connected, err := c.ConnectDriver(load, revokeTimeout)
+	if err != nil {
+		return
+	}
+	defer connected.Close()
+	if revoker, revokes := connected.(interface{ RevokeLeases(context.Context) }); revokes {
+		ctx, cancel := context.WithTimeout(context.Background(), revokeTimeout)
+		defer cancel()
+		revoker.RevokeLeases(ctx)
+	}
+}
+
 // mayRenewItself reports whether a client may keep its instances alive without calls of Renew. An adapter shows that by
 // its method Suspend.
 func mayRenewItself(client registries.Client, promises registries.Promises) bool {

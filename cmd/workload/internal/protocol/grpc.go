@@ -2,10 +2,12 @@ package protocol
 
 import (
 	"context"
+	"time"
 
 	"muster/model"
 	"muster/nodes/client"
 	"muster/nodes/client/connected"
+	"muster/registries/access"
 )
 
 // Connect opens c.GRPC. options has its namespace and callbacks, and says how it chooses nodes; Connect adds how to
@@ -19,6 +21,19 @@ func (c *Client) Connect(options connected.Options) (err error) {
 	options.Rewrite = c.options.Wording.GRPC
 	c.GRPC, err = connected.New(options)
 	return err
+}
+
+// ConfirmGRPC is connected.Confirm for the cluster, whose HTTP ports offer an API. timeout limits each call.
+func (c Cluster) ConfirmGRPC(ctx context.Context, api access.API, timeout time.Duration) ([]client.Answer, error) {
+	c.Access.API = api
+	named, err := c.Open(Options{Timeout: timeout})
+	if err != nil {
+		return nil, err
+	}
+	defer named.HTTP.HangUp()
+	return connected.Confirm(ctx, named.HTTP, connected.Options{
+		Servers: c.Hosts(), Dial: c.grpcDial(), App: "check", Timeout: timeout, Session: named.session,
+	}), nil
 }
 
 // OverGRPC performs an operation on instances. Callers send updates as registrations, as the 2.x SDKs do.

@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -34,10 +34,9 @@ type check struct {
 }
 
 // Check makes a client's calls once at each node, and prints a line of JSON for each node at which one fails. It writes
-// to a new namespace, which it empties even if ctx ends.
+// to a new namespace, which it empties even if ctx ends. It returns an error if it cannot.
 func Check(
 	ctx context.Context, cluster protocol.Cluster, over model.Protocol, options CheckOptions, output io.Writer,
-	log *slog.Logger,
 ) error {
 	namespace := fmt.Sprintf("muster-check-%016x", rand.Uint64())
 	load := model.Load{Protocol: over, Timeout: checkTimeout, Namespace: namespace}
@@ -46,9 +45,19 @@ func Check(
 	if cluster.Driver != nil {
 		ctx = context.WithoutCancel(ctx) // an abandoned write could arrive after the clean-up
 	}
+	defer cluster.RevokeLeases(load)
 	if options.Confined {
 		if err := confined(ctx, c.Config, c.Services().Named("confined"), *c.operation(0).Instance); err != nil {
-			return c.report(output, 0, client.Answer{Err: err}, true)
+			return c.report(output, []client.Answer{{Err: err}}, true)
+		}
+	}
+	if options.ConfirmOver != "" {
+		confirmed, err := cluster.ConfirmGRPC(ctx, options.ConfirmOver, 2*checkTimeout) // it includes the first login
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(confirmed, func(a client.Answer) bool { return a.Err != nil }) {
+			return c.report(output, confirmed, true)
 		}
 	}
 	var checking sync.WaitGroup
@@ -56,33 +65,44 @@ func Check(
 		checking.Go(func() { answers[i], wrote[i] = c.atNode(ctx, i) })
 	}
 	checking.Wait()
-	job := cleanup.Job{Cluster: cluster, Load: load, Log: log}
-	for node := range cluster.Nodes {
-		if wrote[node] {
-			job.Written = append(job.Written, c.operation(node))
+	return errors.Join(c.clean(ctx, wrote), c.report(output, answers, false))
+}
+
+// clean empties the namespace through the nodes that may have taken a write.
+func (c check) clean(ctx context.Context, wrote []bool) error {
+	job := cleanup.Job{Cluster: c.Cluster, IsSettled: true}
+	job.Cluster.Nodes = nil
+	for i, node := range c.Cluster.Nodes {
+		if wrote[i] {
+			job.Cluster.Nodes = append(job.Cluster.Nodes, node)
+			job.Written = append(job.Written, c.operation(i))
 		}
 	}
-	if err := job.RemoveWritten(ctx, options.Persistent); err != nil {
-		return fmt.Errorf("emptying the namespace %s: %w", namespace, err)
+	if len(job.Written) == 0 {
+		return nil
 	}
-	for i, answer := range answers {
-		if answer.Err == nil {
-			continue
-		}
-		if err := c.report(output, i, answer, false); err != nil {
-			return err
-		}
+	if err := job.Run(ctx, c.Load.Namespace); err != nil {
+		return fmt.Errorf("the clean-up of the namespace %s is incomplete: %w; delete the rest by hand",
+			c.Load.Namespace, err)
 	}
 	return nil
 }
 
-// report prints the failure of a call at a node. isFatal is set if no run may follow it.
-func (c check) report(output io.Writer, node int, answer client.Answer, isFatal bool) error {
-	return json.NewEncoder(output).Encode(map[string]any{
-		"node": node, "status": answer.Status, "error": c.Cluster.Redact(answer.Err.Error()), "fatal": isFatal,
-		"denied": errors.Is(answer.Err, access.ErrDenied) || errors.Is(answer.Err, login.ErrRefused) ||
-			answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden,
-	})
+// report prints the failures among the nodes' answers. isFatal is set if no run may follow them.
+func (c check) report(output io.Writer, answers []client.Answer, isFatal bool) error {
+	for node, answer := range answers {
+		if answer.Err == nil {
+			continue
+		}
+		if err := json.NewEncoder(output).Encode(map[string]any{
+			"node": node, "status": answer.Status, "error": c.Cluster.Redact(answer.Err.Error()), "fatal": isFatal,
+			"denied": errors.Is(answer.Err, access.ErrDenied) || errors.Is(answer.Err, login.ErrRefused) ||
+				answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden,
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // operation returns the service and the instance of the check at a node. The address is reserved for
@@ -119,6 +139,9 @@ func (c check) atNode(ctx context.Context, node int) (_ client.Answer, wrote boo
 		calls = []model.Call{model.Query}
 	} else {
 		operation.Read = model.ReadLinearizable // Consul reports that it hides an instance only once it has one
+		if answer := awaitRead(ctx, w, node, operation); answer.Err != nil {
+			return answer, false // a clean-up could not look here
+		}
 	}
 	for _, operation.Call = range calls {
 		answer := w.Ask(ctx, node, operation)
@@ -130,4 +153,16 @@ func (c check) atNode(ctx context.Context, node int) (_ client.Answer, wrote boo
 		}
 	}
 	return client.Answer{}, wrote
+}
+
+// awaitRead lists the service of an operation until a node answers or denies it. A NATS server needs a moment to serve
+// a bucket that the first client has just created.
+func awaitRead(ctx context.Context, w *worker.Worker, node int, operation model.Record) client.Answer {
+	operation.Call = model.Query
+	for end := time.Now().Add(checkTimeout); ; time.Sleep(trialPause) {
+		_, answer := w.AtNode(ctx, node, operation)
+		if answer.Err == nil || errors.Is(answer.Err, access.ErrDenied) || time.Now().After(end) {
+			return answer
+		}
+	}
 }

@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"io"
-	"log/slog"
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/model"
 )
 
 // Check always fails on a simulated machine.
-func Check(context.Context, protocol.Cluster, model.Protocol, CheckOptions, io.Writer, *slog.Logger) error {
+func Check(context.Context, protocol.Cluster, model.Protocol, CheckOptions, io.Writer) error {
 	return errors.New("--check is for running clusters, which simulated machines cannot reach")
 }
 

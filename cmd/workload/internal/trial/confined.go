@@ -20,7 +20,7 @@ var errShared = errors.New("the adapter must keep namespaces apart, or a run cou
 // confined returns an error unless the first node treats a service in two new namespaces as two services. A run's
 // clean-up removes whatever its services list, so nothing else protects the data of others. For the same reason, it
 // removes only the instance that it registers.
-func confined(ctx context.Context, config worker.Config, service model.Service, instance model.Instance) error {
+func confined(ctx context.Context, config worker.Config, service model.Service, instance model.Instance) (err error) {
 	w, err := config.NewWorker(history.Discard(), time.Now(), "check", config.Load.Timeout)
 	if err != nil {
 		return err
@@ -60,7 +60,7 @@ func confined(ctx context.Context, config worker.Config, service model.Service, 
 	if err := has(service, 0, "before any write"); err != nil {
 		return err
 	}
-	defer write(model.Deregister, service) // if that fails, so does the check, or the instance expires
+	defer func() { err = errors.Join(err, change(model.Deregister, service, nil)) }()
 	if err := change(model.Register, service, &instance); err != nil {
 		return err
 	}

@@ -17,14 +17,18 @@ import (
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/nodes/client"
+	"muster/registries/access"
 )
 
-// CheckOptions say what Check tries through a driver.
+// CheckOptions say what else Check tries.
 type CheckOptions struct {
 	// Persistent makes it write a persistent instance.
 	Persistent bool
 	// Confined makes it show first that the driver keeps namespaces apart. If it cannot, it tries nothing else.
 	Confined bool
+	// ConfirmOver, if not empty, is an HTTP API of Nacos. Check then first confirms that each gRPC port leads to the
+	// cluster of the HTTP ports. If one does not, it tries nothing else.
+	ConfirmOver access.API
 }
 
 // trial makes each call of a client once, to find mistakes in a system file or its adapter. It writes to and reads from

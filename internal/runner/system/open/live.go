@@ -18,6 +18,7 @@ import (
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/system/source/systemfile"
 	"muster/internal/runner/target"
+	"muster/model"
 	"muster/model/progress"
 	"muster/model/run"
 	"muster/registries"
@@ -79,16 +80,23 @@ func (s *System) Cluster() target.Cluster {
 	}
 }
 
-// tryTarget checks that a running cluster lets the clients of a scenario in. If it denies only their persistent writes,
-// tryTarget returns the denial as a reason to run without persistent clients.
-func (s *System) tryTarget(ctx context.Context, scenario scenarios.Scenario, log io.Writer) (denied string, err error) {
+// tryTarget checks that a running cluster lets the clients of all scenarios in. If it denies only their persistent
+// writes, tryTarget returns the denial as a reason to run without persistent clients.
+func (s *System) tryTarget(ctx context.Context, all []scenarios.Scenario, log io.Writer) (denied string, err error) {
 	cluster := s.Cluster()
 	registry := cmp.Or[registries.Registry](s.Server.Driver, nacos.Registry{})
 	if remains := registry.Facts().Remains; remains != "" { // the trial writes too
 		fmt.Fprintln(log, "after the run, the cluster may keep", remains)
 	}
-	err = cluster.TryClients(ctx, s.Workload, scenario.Load.Protocol, log)
-	if err == nil && !s.Can.SpeakNacos && scenario.Load.PersistentClients > 0 {
+	protocol, writesPersistent := model.HTTP, false
+	for _, scenario := range all {
+		if scenario.Load.UsesGRPC() {
+			protocol = model.GRPC
+		}
+		writesPersistent = writesPersistent || scenario.Load.PersistentClients > 0
+	}
+	err = cluster.TryClients(ctx, s.Workload, protocol, log)
+	if err == nil && !s.Can.SpeakNacos && writesPersistent {
 		denied, err = cluster.DeniesPersistent(ctx, s.Workload, log)
 	}
 	if err != nil {

@@ -58,7 +58,7 @@ func Prepare(
 		return nil, nil, err
 	}
 	if !d.Can.StartNodes && len(fitted.Scenarios) > 0 {
-		if on.Clients.PersistentDenied, err = on.tryTarget(ctx, fitted.Scenarios[0], log); err != nil {
+		if on.Clients.PersistentDenied, err = on.tryTarget(ctx, fitted.Scenarios, log); err != nil {
 			return nil, nil, err
 		}
 		if d.Clients.Adapter != "" {
