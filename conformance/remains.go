@@ -101,14 +101,29 @@ func (r *Remains) owns(name string) bool {
 	return false
 }
 
-// Remove removes the replay's instances, services and namespaces, through a client of a number of nodes that has the
-// admin API. It returns nil only once no node lists any. Call it when the replay has ended.
-func (r *Remains) Remove(ctx context.Context, cluster *client.Client, nodes int) error {
+// Remove removes the replay's instances, services and namespaces, as a client with the admin API. It returns nil only
+// once no node lists any. Call it when the replay has ended.
+func (r *Remains) Remove(ctx context.Context, config client.Config) error {
+	cluster, err := client.New(config)
+	if err != nil {
+		return err
+	}
+	defer cluster.HangUp()
+	// Nacos keeps a registration of version 2 at the node that took it, but forwards a removal of version 1.
+	removers := []*client.Client{cluster}
+	if config.API = 2; !config.OnlyV3 {
+		second, err := client.New(config)
+		if err != nil {
+			return err
+		}
+		defer second.HangUp()
+		removers = append(removers, second)
+	}
 	for end := time.Now().Add(cleanTime); len(r.runs) > 0; time.Sleep(cleanPause) {
 		isLast := time.Now().After(end)
 		var left []string
-		for node := range nodes {
-			left = append(left, r.sweep(ctx, cluster, node)...)
+		for node := range config.Nodes {
+			left = append(left, r.sweep(ctx, cluster, removers, node)...)
 		}
 		slices.Sort(left)
 		if left = slices.Compact(left); len(left) == 0 {
@@ -124,7 +139,8 @@ func (r *Remains) Remove(ctx context.Context, cluster *client.Client, nodes int)
 
 // sweep tries to remove what a node lists of the replay. It describes that, and whatever it cannot list. The removals
 // need no checks, because the next sweep shows what they have left.
-func (r *Remains) sweep(ctx context.Context, cluster *client.Client, node int) (left []string) {
+func (r *Remains) sweep(ctx context.Context, cluster *client.Client, removers []*client.Client, node int) []string {
+	var left []string
 	route := client.Only(node)
 	for _, group := range slices.SortedFunc(maps.Keys(r.groups), model.Service.Compare) {
 		services, answer := cluster.ListServices(ctx, route, group.Namespace, group.Group)
@@ -141,8 +157,10 @@ func (r *Remains) sweep(ctx context.Context, cluster *client.Client, node int) (
 			}
 			listed, _ := cluster.List(ctx, route, service, model.ReadLocal)
 			for _, instance := range slices.Concat(listed, r.instances[service]) {
-				for _, instance.Ephemeral = range []bool{true, false} {
-					cluster.Deregister(ctx, route, service, instance)
+				for _, remover := range removers {
+					for _, instance.Ephemeral = range []bool{true, false} {
+						remover.Deregister(ctx, route, service, instance)
+					}
 				}
 			}
 		}

@@ -42,7 +42,6 @@ func (c Check) replayTarget(ctx context.Context, profile string) (results []gold
 	if err != nil {
 		return nil, nil, err
 	}
-	defer own.HangUp()
 	var remains conformance.Remains
 	if c.IsDisposable {
 		fmt.Fprintln(c.Stderr, "muster: warning: "+cluster.Changes(profile))
@@ -57,15 +56,15 @@ func (c Check) replayTarget(ctx context.Context, profile string) (results []gold
 		}
 	})
 	if !c.IsDisposable {
-		if left = remains.Remove(context.WithoutCancel(ctx), own, len(urls)); left == nil {
+		if left = remains.Remove(context.WithoutCancel(ctx), own); left == nil {
 			fmt.Fprintln(c.Stderr, "cleaned up the replay's services and namespaces")
 		}
 	}
 	return results, left, err
 }
 
-// contact checks that the selected cases may be sent to a cluster, and returns a client for muster's own requests.
-func (c Check) contact(ctx context.Context, cluster conformance.Target, profile string) (*client.Client, error) {
+// contact checks that the selected cases may be sent to a cluster. It returns how muster sends its own requests.
+func (c Check) contact(ctx context.Context, cluster conformance.Target, profile string) (own client.Config, _ error) {
 	urls, who := c.system.Target, c.Login
 	if who.Name == "" && profile == "auth" {
 		who = recordedAdministrator
@@ -75,26 +74,23 @@ func (c Check) contact(ctx context.Context, cluster conformance.Target, profile 
 		err = refuseChanges(profile, c.Only)
 	}
 	if err != nil {
-		return nil, err
+		return own, err
 	}
 	contacted, err := target.Cluster{
 		URLs: urls, Access: access.Access{Username: who.Name, Password: who.Password},
 	}.Contact(ctx)
 	if err != nil {
-		return nil, err
+		return own, err
 	}
 	a := contacted.Access
 	if !c.IsDisposable && !a.API.Administers() {
-		return nil, errors.New("without the admin API, muster cannot remove the cases' services; " +
+		return own, errors.New("without the admin API, muster cannot remove the cases' services; " +
 			"give an administrator's --username, or add --disposable if they may stay")
 	}
 	_, version := target.Version(ctx, nacos.Registry{}.Facts(), urls, a)
 	fmt.Fprintln(c.Stderr, version)
 	session, _ := a.Session.(*login.Session) // nil without a login
-	own, err := client.New(client.Config{Nodes: urls, Timeout: requestTimeout, Session: session, OnlyV3: a.API.IsV3()})
-	if err != nil {
-		return nil, err
-	}
+	own = client.Config{Nodes: urls, Timeout: requestTimeout, Session: session, OnlyV3: a.API.IsV3()}
 	connects, err := firstCase(profile, c.Only, func(s api.Step) bool { return s.Open != nil })
 	if err != nil || connects == "" {
 		return own, err
@@ -104,11 +100,16 @@ func (c Check) contact(ctx context.Context, cluster conformance.Target, profile 
 	if !slices.ContainsFunc(urls, speaksGRPC) { // these cases can write nothing, and count as differences
 		return own, nil
 	}
+	named, err := client.New(own)
+	if err != nil {
+		return own, err
+	}
+	defer named.HangUp()
 	ports := connected.Options{Servers: cluster.Nodes, Timeout: requestTimeout, Session: session}
-	for node, answer := range connected.Confirm(ctx, own, ports) {
+	for node, answer := range connected.Confirm(ctx, named, ports) {
 		if answer.Err != nil {
 			problem := target.Unconfirmed(urls[node], a.Redactor()(answer.Err.Error()))
-			return nil, fmt.Errorf("%w, or leave out cases such as %s with --only", problem, connects)
+			return own, fmt.Errorf("%w, or leave out cases such as %s with --only", problem, connects)
 		}
 	}
 	return own, nil

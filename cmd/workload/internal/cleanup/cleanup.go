@@ -105,20 +105,25 @@ func (j Job) clean(ctx context.Context) error {
 	}
 }
 
-// open returns a cleaner for each protocol that the clients may have written over.
-func (j Job) open() (cleaners []*cleaner, _ error) {
-	apis := []access.API{j.Cluster.Access.API}
-	if j.Load.UsesGRPC() {
-		apis = slices.Compact(append(apis, access.GRPCOnly))
-	}
-	for _, j.Cluster.Access.API = range apis {
-		opened, err := j.Cluster.Open(protocol.Options{Name: "clean", Load: j.Load, Timeout: cleanTimeout})
-		if err != nil {
-			return cleaners, err
+// open returns a cleaner for each protocol that the clients may have written over. Each version of the HTTP API counts,
+// because Nacos keeps a registration of version 2 at the node that took it, but forwards a removal of version 1.
+func (j Job) open() (cleaners []*cleaner, err error) {
+	add := func(version int) {
+		opened, failed := j.Cluster.Open(protocol.Options{
+			Name: "clean", Load: j.Load, Timeout: cleanTimeout, API: version,
+		})
+		if err = cmp.Or(err, failed); failed == nil {
+			cleaners = append(cleaners, &cleaner{Client: opened, job: j, isReverted: map[int]bool{}})
 		}
-		cleaners = append(cleaners, &cleaner{Client: opened, job: j, isReverted: map[int]bool{}})
 	}
-	return cleaners, nil
+	for version := 1; version <= max(j.Load.Variety.NewestAPI, 1); version++ {
+		add(version)
+	}
+	if j.Load.UsesGRPC() && j.Cluster.Access.API != access.GRPCOnly {
+		j.Cluster.Access.API = access.GRPCOnly
+		add(1)
+	}
+	return cleaners, err
 }
 
 // also joins two errors, of which either may be nil, on one line.
