@@ -20,8 +20,9 @@ import (
 )
 
 const (
-	// cleanTime is how long Remove keeps trying, and cleanPause the time between two of its rounds.
-	cleanTime  = 30 * time.Second
+	// cleanTime is how long Remove keeps trying, and cleanPause the time between two of its rounds. It outlasts an
+	// ephemeral instance, since Nacos accepts some that no request can name, such as one without an address.
+	cleanTime  = time.Minute
 	cleanPause = time.Second
 	// maxNamed limits the remains that an error names.
 	maxNamed = 10
