@@ -75,6 +75,13 @@ func (c *setComparison) report() regression.Report {
 	if !slices.ContainsFunc(c.matches[:c.size.Cases], func(m match) bool { return m.changed.Untested == "" }) {
 		r.Doubt()
 	}
+	for _, m := range c.matches[:c.size.Cases] {
+		// Unlike a scenario that does not apply, one whose faults were idle leaves its own command undecided too.
+		exercised, _ := m.changed.verdict(verdict.Exercised)
+		if m.changed.Untested != "" && exercised.UnexpectedSeeds != nil {
+			r.Doubt()
+		}
+	}
 	if r.Outcome == regression.Undecided {
 		r.Decide = c.decide(r.Suspicions)
 	}

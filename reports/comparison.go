@@ -148,7 +148,7 @@ func (c Comparison) headline() (text, mood string) {
 	case c.Outcome == regression.Undecided:
 		return c.whyUndecided(), "unsure"
 	case e.Untested():
-		return "no worse, but " + untested, "unsure"
+		return untested + ", so these runs may say nothing about the change", "unsure"
 	case c.Pair != nil && c.Pair.SameTrace:
 		return "the same, bit for bit", "good"
 	case e.Same():

@@ -162,7 +162,7 @@ func TestAChangeThatNeverRanIsNotTheSame(t *testing.T) {
 }
 
 func TestAChangeThatCannotBeMeasuredIsNotTheSame(t *testing.T) {
-	const unknown = "no worse, but no changed line is known to have run"
+	const unknown = "no changed line is known to have run, so these runs may say nothing about the change"
 	for name, c := range map[string]struct {
 		exact            regression.Exact
 		headline, result string

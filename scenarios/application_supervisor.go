@@ -193,7 +193,7 @@ func (e *Execution) mustWait(number int, fault Fault) bool {
 	if !e.hasApplications() || !isOfRollout {
 		return false
 	}
-	injection, _, err := e.recorder.resolve(number, fault, e.stepsAfter(number))
+	injection, _, err := e.recorder.resolve(number, fault)
 	if err != nil { // the step is skipped
 		return false
 	}

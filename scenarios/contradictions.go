@@ -33,7 +33,8 @@ func (s Scenario) lateTimes(given func(field string) bool) (wrong []problem) {
 	before("load.failover_probe", l.FailoverProbe, "lasts", s.Lasts, "the probe sees no outage")
 	before("load.lockstep", l.Lockstep, "lasts", s.Lasts, "no client acts")
 	for i, silence := range l.Silences {
-		before(fmt.Sprintf("load.silences[%d].from", i), silence.From, "lasts", s.Lasts, "the client never falls silent")
+		before(fmt.Sprintf("load.silences[%d].from", i), silence.From, "lasts", s.Lasts,
+			"the client never falls silent")
 	}
 	for i, outage := range l.Outages {
 		before(fmt.Sprintf("load.outages[%d].from", i), outage.From, "lasts", s.Lasts, "the server never fails")

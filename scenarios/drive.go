@@ -334,7 +334,7 @@ var ErrInjection = errors.New("injecting fault")
 
 // inject resolves a fault's roles, injects it and records the result.
 func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
-	injection, text, err := e.recorder.resolve(number, fault, e.stepsAfter(number))
+	injection, text, err := e.recorder.resolve(number, fault)
 	record := run.Injection{At: e.stage.Now(), Kind: fault.Kind, Text: text, Machines: injection.Machines}
 	var interruption error
 	switch {
@@ -387,11 +387,6 @@ func (e *Execution) inject(ctx context.Context, number int, fault Fault) error {
 	e.run.Options[faultOption(number)] = record.Text
 	e.plan.Injections = append(e.plan.Injections, record)
 	return interruption
-}
-
-// stepsAfter returns the steps of the plan that follow the one with a number.
-func (e *Execution) stepsAfter(number int) Plan {
-	return e.scenario.Plan[min(number, len(e.scenario.Plan)):]
 }
 
 // failedDisks returns the numbers of the disk faults that have taken effect, and are not undone yet.

@@ -16,8 +16,8 @@ import (
 //	{at: 20s, kind: isolate, on: [n2]}              {at: 20s, kind: isolate, on: [n2]}
 //	                                                {at: 50s, kind: heal, undoes: isolate-1}
 //
-// The fault gets an id only if a plain step could undo more, or would not share its delay. It always gets
-// Step.Postpones, so that it keeps its length if it comes late.
+// The fault gets an id only if a plain step could undo more or end it early, or would not share its delay. It always
+// gets Step.Postpones, so that it keeps its length if it comes late.
 
 // Reverts reports whether this step undoes an earlier fault, on the machines that both have.
 func (f Fault) Reverts(earlier Fault) bool {
@@ -114,6 +114,8 @@ func (p Plan) expanded() (plan Plan) {
 	open := map[run.Kind]int{}
 	// pauses counts the pauses among them. A plain restart may end those too.
 	pauses := 0
+	// lastBoot is the index of the latest written step that starts nodes, which may end a pause too.
+	lastBoot := -1
 	// held counts the steps such as take-offline that are in force, by target.
 	held := map[Role]int{}
 	position := make([]int, len(p))
@@ -126,6 +128,9 @@ func (p Plan) expanded() (plan Plan) {
 			open[remedy.Fault.Kind]++
 			if kind.Has(run.Pauses) {
 				pauses++
+			}
+			if kind.Has(run.Boots) {
+				lastBoot = m.step
 			}
 			if f := kind.Fault(); f.MayCauseExit() && !f.Stops() { // the node may exit, which a restart undoes
 				open[run.KindRestart]++
@@ -156,6 +161,7 @@ func (p Plan) expanded() (plan Plan) {
 		mayUndoMore := open[remedy.Fault.Kind] > 0 || kind.NeedsBoot() && pauses > 0
 		if kind.Has(run.Pauses) {
 			pauses--
+			mayUndoMore = mayUndoMore || lastBoot > m.step
 		}
 		if fault := &plan[position[m.step]].Fault; kind.Lasts() && (mayUndoMore || step.Within > 0) {
 			for id := fmt.Sprintf("%s-%d", kind, m.step+1); fault.ID == ""; id += "x" {

@@ -41,17 +41,16 @@ func (s *Injection) hold(machines []string) {
 	s.Machines = free
 }
 
-// meetPauses decides what a boot does about the pauses of its targets. A pause holds them, unless the boot is for all
-// their faults and no later step resumes them: it has then ended with the program that it had paused.
-func (c *roster) meetPauses(boot *Injection, later []Step) {
+// meetPauses decides what a boot does about the pauses of its targets. A pause holds them if the boot is for one
+// fault, or if the pause has an ID by which its own step ends it. Any other has ended with the program that it had
+// paused. Later steps must not decide this, because a fork may change them.
+func (c *roster) meetPauses(boot *Injection) {
 	var ended []Injection
 	for _, pause := range Having(c.InForce, run.Pauses) {
 		if len(without(pause.Machines, boot.Machines)) == len(pause.Machines) {
 			continue
 		}
-		paused := Fault{Kind: pause.Kind, ID: pause.ID, On: rolesOf(pause.Machines)}
-		resumes := func(step Step) bool { return step.Fault.Reverts(paused) && step.Fault.mayMeet(paused) }
-		if boot.Undoes != "" || slices.ContainsFunc(later, resumes) {
+		if boot.Undoes != "" || pause.ID != "" {
 			boot.hold(pause.Machines)
 		} else {
 			ended = append(ended, pause)

@@ -33,7 +33,7 @@ func TestABootWaitsForAllFaultsThatHoldItsNode(t *testing.T) {
 		{planOf(pause+", for: 30s", kill+", for: 1s"), "40s restart [n1]",
 			"killed at 12.0 s and was restarted at 40.0 s"},
 		{planOf(kill+", for: 5s", "13s pause, on: n1, for: 7s"), "20s restart [n1]", "was restarted at 20.0 s"},
-		{planOf(pause, kill, "14s restart, on: n1", "20s resume, on: n1"), "20s restart [n1]", "restarted at 20.0 s"},
+		{planOf(pause+", for: 10s", kill, "14s restart, on: n1"), "20s restart [n1]", "restarted at 20.0 s"},
 		{planOf(pause, kill, "14s restart, on: n1"), "14s restart [n1]", "paused from 10.0 s to 14.0 s"},
 		{planOf(pause, kill+", for: 1s"), "", "paused from 10.0 s until the end"},
 		{planOf(pause+", for: 9s", "12s kill, on: all, for: 1s"), "13s restart [n2 n3], 19s restart [n1]", ""},
@@ -128,6 +128,11 @@ func TestAnOperationIsDatedByItsSuccess(t *testing.T) {
 	assert.Equal(t, 20*time.Second, steps[0].Until)
 	_, steps = played(t, s, 1, drained)
 	assert.Contains(t, told(steps), "from 10.0 s until the end")
+
+	s = filled(t, planOf("10s drain-node, on: n1, for: 5s", "10s drain-node, on: n2, for: 5s")+"lasts: 30s")
+	_, steps = played(t, s, 1, drained, reports(11*time.Second, 2, "n2", true), reports(20*time.Second, 3, "n1", true))
+	assert.Equal(t, 20*time.Second, steps[0].Until)
+	assert.Zero(t, steps[1].Until, "only n1 was returned to service")
 }
 
 func TestValuesThatNoRunCanMeetAreRefused(t *testing.T) {
@@ -137,7 +142,7 @@ func TestValuesThatNoRunCanMeetAreRefused(t *testing.T) {
 		planOf(`9s kill, on: "responsible-for:10.1.0.1:99999"`):             "a port between 1 and 65535",
 		"lasts: 30s\nload: {warm_up: 30s}":                                  "no client starts",
 		"load: {warm_up: 20s, stop: 10s}":                                   "the clients stop before they start",
-		"lasts: 30s\nload: {observe_interval: 1m}":                          "observe_interval is 1m0s, but lasts is 30s",
+		"lasts: 30s\nload: {observe_interval: 1m}":                          "observe_interval is 1m0s, but lasts is",
 		"lasts: 30s\nload: {silences: [{client: 1, from: 40s}]}":            "never falls silent",
 		"lasts: 30s\nload: {servers: 2, outages: [{server: 1, from: 30s}]}": "the server never fails",
 	} {

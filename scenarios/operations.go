@@ -174,6 +174,7 @@ func withResults(steps []run.Injection, results []operationResult) []run.Injecti
 	if len(results) == 0 {
 		return steps
 	}
+	planned := steps
 	steps = slices.Clone(steps)
 	ofStep, numbers := facts.Grouped(results, func(r operationResult) int { return r.Step }, cmp.Compare)
 	for _, number := range numbers {
@@ -199,9 +200,14 @@ func withResults(steps []run.Injection, results []operationResult) []run.Injecti
 				step.Until = max(step.Until, succeeded)
 			}
 		}
-		for i, earlier := range steps[:number-1] {
-			if earlier.Until == asked && step.Ends() && earlier.Kind.Remedy() == step.Kind {
-				steps[i].Until = ends
+		for i, earlier := range planned[:number-1] {
+			isUndone := earlier.Until == asked && step.Ends() && earlier.Kind.Remedy() == step.Kind
+			isForOthers := len(step.Machines) > 0 && len(without(step.Machines, earlier.Machines)) == len(step.Machines)
+			if !isUndone || isForOthers {
+				continue
+			}
+			if steps[i].Until = ends; ends > 0 {
+				steps[i].Until = max(ends, steps[i].At)
 			}
 		}
 	}

@@ -13,9 +13,8 @@ import (
 	"muster/model/seeded"
 )
 
-// resolve resolves a fault's roles to the machines that have them now. It also returns a description. later
-// are the steps that follow.
-func (c *roster) resolve(number int, fault Fault, later ...Step) (injection Injection, text string, err error) {
+// resolve resolves a fault's roles to the machines that have them now. It also returns a description.
+func (c *roster) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	injection = Injection{
 		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Parameters: fault.Parameters,
 	}
@@ -74,7 +73,7 @@ func (c *roster) resolve(number int, fault Fault, later ...Step) (injection Inje
 		c.keepOthers(&injection, named.reverted)
 	}
 	if fault.Kind.Has(run.Boots) {
-		c.meetPauses(&injection, later)
+		c.meetPauses(&injection)
 	}
 	if fault.Kind.IsOperation() {
 		if err := c.resolveOperations(&injection, fault); err != nil {

@@ -166,7 +166,8 @@ func WhyNotApplicable(verdicts []verdict.Verdict, tally *run.Tally) string {
 
 // WhyUntested returns why a complete run with these verdicts says nothing about its system, or "".
 func WhyUntested(verdicts []verdict.Verdict) string {
-	if slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated }) {
+	fails := func(v verdict.Verdict) bool { return v.Outcome != verdict.Undecided && !v.AsExpected() }
+	if slices.ContainsFunc(verdicts, fails) {
 		return ""
 	}
 	for _, v := range verdicts {

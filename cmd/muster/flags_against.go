@@ -43,7 +43,11 @@ func (f *simulateFlags) addAgainst(command *cobra.Command) {
 		o.Spec, o.Seed, o.Jobs, o.Again, o.Out = f.spec, given(command, "seed", &f.seed), jobs, f.again, f.out
 		o.Stdout, o.Stderr = command.OutOrStdout(), command.ErrOrStderr()
 		defer endAtSecondSignal(o.Stderr)()
-		return o.Simulate(command.Context(), chosen, *cmp.Or(given(command, "seeds", &f.seeds), new(0)))
+		arguments := command.Flags().Args()
+		if f.only != "" {
+			arguments = append(arguments, "--only", f.only)
+		}
+		return o.Simulate(command.Context(), chosen, *cmp.Or(given(command, "seeds", &f.seeds), new(0)), arguments...)
 	}
 	command.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
 	countFlag(command, &o.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")

@@ -76,6 +76,7 @@ type simulateFlags struct {
 	seed  uint64
 	seeds int
 	out   string
+	only  string
 	again bool
 	// compare takes the place of the simulation, if --against is given.
 	compare func(chosen []scenarios.Scenario, jobs int) error
@@ -85,7 +86,7 @@ func newSimulateCommand() *cobra.Command {
 	var f simulateFlags
 	var r runner.Runner
 	var axes variation.Axes
-	var level, only string
+	var level string
 	var alone, probe bool
 	command := &cobra.Command{
 		Use:         "simulate [SCENARIO...]",
@@ -114,7 +115,7 @@ func newSimulateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if chosen, err = source.OnlyScenarios(chosen, only); err != nil {
+			if chosen, err = source.OnlyScenarios(chosen, f.only); err != nil {
 				return fmt.Errorf("--only: %w", err)
 			}
 			if err := cmp.Or(checkRuns(len(chosen), f.seeds), axes.CheckRuns(len(chosen)*f.seeds)); err != nil {
@@ -158,7 +159,7 @@ func newSimulateCommand() *cobra.Command {
 	countFlag(command, &f.seeds, "seeds", "", 1, "how many consecutive seeds")
 	jobsFlag(command, &r.Jobs)
 	flags.StringVarP(&f.out, "out", "o", "runs", "folder `OUT` for the run folders")
-	flags.StringVar(&only, "only", "", "of a file with several scenarios, run only the one with this `name`")
+	flags.StringVar(&f.only, "only", "", "of a file with several scenarios, run only the one with this `name`")
 	systemFlags(command, &f.spec)
 	varyFlag(command, &axes)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")

@@ -55,8 +55,9 @@ type Options struct {
 }
 
 // Simulate compares the builds in scenarios, or in the catalog if there are none. Each gets at least seeds seeds; with
-// 0, that number depends on the number of scenarios. The error carries the exit code.
-func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seeds int) error {
+// 0, that number depends on the number of scenarios. arguments have chosen the scenarios. The error carries the exit
+// code.
+func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seeds int, arguments ...string) error {
 	for _, s := range chosen {
 		o.Spec = o.Spec.WithPackagesOf(s)
 	}
@@ -76,15 +77,7 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	}
 	fmt.Fprint(o.Stderr, reports.SettingsSummary(omitted, changes))
 	c.seeds = seeds
-	for _, s := range chosen {
-		isLeftOut := slices.ContainsFunc(changed.NotRun, func(o run.Omission) bool { return o.What == s.Name })
-		if !s.IsImplied || !isLeftOut {
-			c.arguments = appendNew(c.arguments, cmp.Or(s.File, s.Name))
-		}
-	}
-	if len(chosen) == 1 && chosen[0].SharesFile {
-		c.arguments = append(c.arguments, "--only", chosen[0].Name)
-	}
+	c.arguments = arguments
 	c.namesCases = slices.ContainsFunc(chosen, func(s scenarios.Scenario) bool { return !s.IsImplied })
 	return c.run(ctx, changed, func(limited context.Context) (_ caseSource, err error) {
 		if c.lost, err = c.lostScenarios(ctx); err != nil {

@@ -101,6 +101,12 @@ func (c *comparison) gaps() []run.Omission {
 			request.Record(name, cmp.Or(s.dropped, uncompared[s.name()]))
 		}
 	}
+	for _, s := range c.builds.changed.Chosen {
+		isItsTrial := func(t *candidate) bool { return t.trial.family.Name == s.Name }
+		if _, isFamily := s.Family(); isFamily && !slices.ContainsFunc(c.trials, isItsTrial) {
+			request.Record(s.Name, "the family has no trial")
+		}
+	}
 	return request.Gaps()
 }
 

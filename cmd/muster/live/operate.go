@@ -27,7 +27,13 @@ import (
 )
 
 // operate makes the runs of a watch, or those with commands. journal is nil for a watch.
-func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
+func (s Session) operate(ctx context.Context, journal *runbook.Journal) (err error) {
+	hasBegun := false
+	defer func() {
+		if !hasBegun {
+			err = simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
+		}
+	}()
 	s.Stderr = &sharedWriter{to: s.Stderr}
 	spec, err := s.Spec.Resolve()
 	if err != nil {
@@ -46,7 +52,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 	// Prepare fits the scenarios again, since only then is it known what the cluster permits.
 	on, fitted, err := open.Prepare(ctx, spec.Spec, expecting, s.Stderr)
 	if err != nil {
-		return simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
+		return err
 	}
 	probes, err := newProbes(ctx, on, s.Commands)
 	defer closeProbes(probes)
@@ -86,6 +92,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) error {
 		ctx = context.WithoutCancel(ctx)
 		b.IsOpenEnded = true
 	}
+	hasBegun = true
 	return b.Report(ctx, s.Out, jobs)
 }
 

@@ -115,7 +115,8 @@ func (s Session) Run(ctx context.Context) (err error) {
 		s.notRun = source.NewRequest(s.chosen, selected.NotRun...).WithGaps(selected.NotRun)
 		defer fmt.Fprint(s.Stdout, selected.Notice) // last, so that nobody takes the verdicts for those of the faults
 		if len(s.Scenarios) == 0 {
-			return errors.Join(nothingToRun(s.notRun), simulate.RecordWithoutRuns(ctx, s.Out, s.notRun))
+			simulate.RecordWithoutRuns(ctx, s.Out, s.notRun)
+			return nothingToRun(s.notRun)
 		}
 		for _, line := range reports.OmissionLines(s.notRun) {
 			fmt.Fprintln(s.Stderr, line)
@@ -128,7 +129,7 @@ func (s Session) Run(ctx context.Context) (err error) {
 	if s.isOperated() {
 		s.Spec = s.cluster().Operated()
 		if err := s.check(); err != nil {
-			return err
+			return simulate.MarkUnstarted(ctx, s.Out, s.chosen, err)
 		}
 	}
 	if s.Commands != nil {

@@ -216,7 +216,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	}
 	require.Len(t, called, 3, "the roll call uses each node")
 	require.Contains(t, ran.Replay, "--commands")
-	require.NotContains(t, ran.Replay, "--allow-faults")
+	require.Contains(t, ran.Replay, "--allow-faults")
 	log, err := os.ReadFile(folder.Path(run.LogsFolder, commandsLog+".jsonl"))
 	require.NoError(t, err)
 	require.Contains(t, string(log), ": logged in with $OPERATOR_TOKEN\"")

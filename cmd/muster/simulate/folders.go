@@ -2,7 +2,6 @@ package simulate
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -168,19 +167,23 @@ func MarkUnstarted(ctx context.Context, out string, chosen []scenarios.Scenario,
 	default:
 		notRun = []run.Omission{{Kind: run.Interrupted, What: preparation, Why: unfinished}}
 	}
-	_ = RecordWithoutRuns(ctx, out, notRun) // err says more
+	RecordWithoutRuns(ctx, out, notRun)
 	return err
 }
 
-// RecordWithoutRuns adds to the JUnit file in out what a command without any run has left out. If ctx has ended, it
-// does not wait for another command that writes there.
-func RecordWithoutRuns(ctx context.Context, out string, notRun []run.Omission) error {
-	release, err := runs.Claim(ctx, out, io.Discard)
+// RecordWithoutRuns adds to the overview in out what a failed command without any run has left out. It leaves a folder
+// that another command is writing to.
+func RecordWithoutRuns(ctx context.Context, out string, notRun []run.Omission) {
+	ended, cancel := context.WithCancel(ctx)
+	cancel()
+	release, err := runs.Claim(ended, out, io.Discard)
 	if err != nil {
-		return err
+		return
 	}
 	defer release()
-	return cmp.Or(Batch{}.recordNotRun(out, nil, nil, notRun...), writeJUnit(out, withEarlier(out, nil)))
+	if (Batch{}).recordNotRun(out, nil, nil, notRun...) == nil { // the command's own error says more
+		_ = WriteOverview(context.WithoutCancel(ctx), out, nil)
+	}
 }
 
 // unfinished is the reason of an omission of the kind run.Interrupted.

@@ -255,7 +255,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 		options[optionAPI] = string(t.options.Access.API)
 	}
 	if t.uncleaned != nil {
-		options[OptionUncleaned] = t.uncleaned.Error()
+		options[optionUncleaned] = t.uncleaned.Error()
 	}
 	return scenarios.Ending{
 		Guests:     guests,

@@ -11,8 +11,8 @@ import (
 	"muster/model/run"
 )
 
-// OptionUncleaned names the option of a run that says why its clean-up has failed, if it has.
-const OptionUncleaned = "uncleaned"
+// optionUncleaned names the option of a run that says why its clean-up has failed, if it has.
+const optionUncleaned = "uncleaned"
 
 // announce says where the clients of a load will write. The load has the scenario's names.
 func (t *Target) announce(load model.Load) {

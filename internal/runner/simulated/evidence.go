@@ -7,6 +7,7 @@ import (
 
 	"muster/model/run"
 	"muster/scenarios"
+	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/network"
 )
@@ -34,7 +35,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		for _, name := range fault.Machines {
 			m := s.world.Machine(name)
 			evidence.Until = max(evidence.Until, m.BusyUntil())
-			if !evidence.HadEffect && hasProgram(m) {
+			if !evidence.HadEffect && m.Status() == sim.Running {
 				evidence.HadEffect = true
 				evidence.Text = name + " ran again during the fault"
 			}

@@ -209,7 +209,8 @@ func (s *Stage) restoreLink(link scenarios.Link, kind run.Kind) (err error) {
 	sound := s.world.Link(from, to)
 	settings := sound
 	for _, number := range s.degrading {
-		if kept := &s.injected[number].injection; slices.Contains(kept.Links, link) && kept.Kind.Has(run.DegradesLinks) {
+		kept := &s.injected[number].injection
+		if slices.Contains(kept.Links, link) && kept.Kind.Has(run.DegradesLinks) {
 			err = errors.Join(err, stage.DegradeLink(&settings, *kept))
 		}
 	}

@@ -195,3 +195,15 @@ func TestOneClientMayTakeLonger(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 1, smallest.Load.EphemeralClients)
 }
+
+func TestATurnAndALateOperationAreSettled(t *testing.T) {
+	turn := scenarios.Fault{Kind: run.KindKill, On: scenarios.Side(scenarios.Followers), Turn: &scenarios.Turn{}}
+	drain := scenarios.Fault{Kind: run.KindDrainNode, On: scenarios.Side(scenarios.Node(1))}
+	s := scenarios.Scenario{Plan: scenarios.Plan{scenarios.At(time.Second, drain), scenarios.At(2*time.Second, turn)}}
+	plan := Settled(s, run.Plan{Injections: []run.Injection{
+		{Began: time.Second, At: time.Minute, Machines: []string{"n1"}},
+		{At: 2 * time.Second, Machines: []string{"n3"}},
+	}}).Plan
+	require.Equal(t, time.Second, plan[0].At)
+	require.Equal(t, scenarios.Fault{Kind: run.KindKill, On: scenarios.Side(scenarios.Node(3))}, plan[1].Fault)
+}

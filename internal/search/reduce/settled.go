@@ -31,13 +31,13 @@ func Settled(s scenarios.Scenario, actual run.Plan) scenarios.Scenario {
 
 // beginning returns when a step was injected, which was not before earliest. A crash that waits for a call or a write
 // is recorded at the end of its wait. Injected only then, it would miss its call, or wait once more. A step
-// that ends a fault may be recorded only when its nodes serve again.
+// that ends a fault may be recorded only when its nodes serve again, and an operation when it succeeds.
 func beginning(step scenarios.Step, earliest time.Duration, actual run.Injection) time.Duration {
 	atCall := step.Fault.Call != "" && step.Fault.Kind.Stops()
 	switch {
 	case step.Within == 0 && (atCall || step.Fault.Kind == run.KindTornCrash && !actual.HadEffect):
 		return earliest
-	case step.Fault.Kind.Ends() && actual.Began != 0:
+	case (step.Fault.Kind.Ends() || step.Fault.Kind.IsOperation()) && actual.Began != 0:
 		return actual.Began
 	case atCall:
 		return max(earliest, actual.At-time.Nanosecond)
@@ -47,6 +47,11 @@ func beginning(step scenarios.Step, earliest time.Duration, actual run.Injection
 
 // settledFault replaces a fault's randomly drawn roles with the nodes that it affected.
 func settledFault(fault scenarios.Fault, actual []string) scenarios.Fault {
+	if fault.Turn != nil {
+		fault.On = roles(actual)
+		fault.Turn = nil
+		return fault
+	}
 	if fault.Kind == run.KindBridge { // its halves are drawn, too
 		rest := actual[1:]
 		halves := scenarios.Partition(roles(rest[:len(rest)/2]), roles(rest[len(rest)/2:]))
