@@ -122,6 +122,9 @@ func TestGroupsOverTime(t *testing.T) {
 		{"two quick replacements", persistentSketch().step(run.KindReplaceNode, 10, "n1", "n4").
 			step(run.KindReplaceNode, 25, "n2", "n5").does("p1", model.Register, "n3", 60, 61, model.OK,
 			func(_, _ *model.Record) {}), 50, "n3 n5 n4", "n3 n5 n4", true},
+		{"a node that is down is replaced", persistentSketch().step(run.KindReplaceNode, 10, "n1", "n4").
+			with(func(s *run.Injection) { s.Down = []string{"n1"} }).does("p1", model.Register, "n3", 60, 61, model.OK,
+			func(_, _ *model.Record) {}), 50, "n2 n3 n4", "n2 n3 n4", true},
 		{"a cut interrupts a replacement", persistentSketch().step(run.KindReplaceNode, 10, "n3", "n4").
 			onLinks(run.KindIsolate, 11, 55, "n1", "n2", "n4").does("p1", model.Register, "n2", 60, 61, model.OK,
 			func(_, _ *model.Record) {}), 50, "n1 n2 n4", "", false},

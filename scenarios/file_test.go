@@ -33,6 +33,7 @@ func TestFilesHoldWhatTheCatalogHolds(t *testing.T) {
 	require.NoError(t, err)
 	for i := range own {
 		own[i].File = path
+		own[i].SharesFile = true
 	}
 	require.Equal(t, own, read)
 }

@@ -29,7 +29,7 @@ func TestABootWaitsForAllFaultsThatHoldItsNode(t *testing.T) {
 	const pause, kill = "10s pause, on: n1", "12s kill, on: n1"
 	for _, c := range []struct{ plan, boots, says string }{
 		{planOf("10s crash, on: n1, for: 30s", "11s terminate, on: n1, for: 1s"), "40s restart [n1]",
-			"shut down at 11.0 s and was restarted at 40.0 s. Another fault had already stopped n1."},
+			"shut down at 11.0 s and was restarted at 40.0 s. n1 was already down or paused."},
 		{planOf(pause+", for: 30s", kill+", for: 1s"), "40s restart [n1]",
 			"killed at 12.0 s and was restarted at 40.0 s"},
 		{planOf(kill+", for: 5s", "13s pause, on: n1, for: 7s"), "20s restart [n1]", "was restarted at 20.0 s"},

@@ -129,7 +129,7 @@ func faultEvents(in Input) (all []event) {
 			e.Sentence = withLeader(e.Fault)
 		}
 		if len(s.Down) > 0 {
-			e.Sentence += fmt.Sprintf(" Another fault had already stopped %s.", words.ListOf(s.Down))
+			e.Sentence += fmt.Sprintf(" %s %s already down or paused.", words.ListOf(s.Down), words.Were(len(s.Down)))
 		}
 		delays := delaysOf[numbers[i]]
 		if len(delays) > maxDelays {

@@ -23,7 +23,8 @@ func TestTargetThatNeedsALogin(t *testing.T) {
 	}))
 	defer node.Close()
 	for _, arguments := range [][]string{
-		{"conformance", "--target", strings.TrimPrefix(node.URL, "http://"), "--only", "v1-operator/cluster-"},
+		{"conformance", "--target", strings.TrimPrefix(node.URL, "http://"), "--only", "v1-operator/cluster-",
+			"--disposable"},
 		{"live", "calm", "--target", node.URL, "--out", t.TempDir()},
 	} {
 		asked = 0

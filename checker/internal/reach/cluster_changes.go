@@ -194,7 +194,7 @@ func (c *cluster) changeMembers(s run.Injection) {
 			c.markNewcomer(node)
 		}
 		switch {
-		case s.Kind.OnlyLists(), slices.Contains(s.Down, name):
+		case s.Kind.OnlyLists(), s.Lists(i) && slices.Contains(s.Down, name):
 		case s.Lists(i):
 			c.start(node)
 		default:
