@@ -180,8 +180,7 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{verdict.Linearizable, calling + "load.operations_per_second=0.01", ""},
 		{verdict.Durable, calling + observed + "cluster.nodes=3; load.warm_up=1s; lasts=7s; " +
 			"plan[]={at: 1.001s, fault: {kind: kill, on: [n1, n2]}}", "plan"},
-		{verdict.MonotonicReads, calling + "load.warm_up=20s; lasts=12s", "warm_up"},
-		{verdict.Durable, calling + "load.read_share=0; load.observe_interval=1m; lasts=9s", "observe_interval"},
+		{verdict.Durable, calling + "load.read_share=0; load.observe_interval=8s; lasts=9s", "observe_interval"},
 		{verdict.Durable, calling + observed + resumed, ""},
 		{verdict.Durable, calling + observed + `plan[]={at: 3.001s, fault: {kind: kill, on: [any]}}; lasts=7s`, "plan"},
 		{verdict.Converged, calling + ephemeral + observed + "load.operations_per_second=40; lasts=8s", "stop"},

@@ -169,10 +169,11 @@ func hasOutage(a Adviser) Advice {
 		}
 	}
 	server := max(a.Load.Servers+1, 2) // a new one has no other outage
-	return Advice{Edits: []Edit{
-		setTo("load.servers", server), addTo("load.outages", "{server: %d, from: %s, for: %s}", server,
-			wholeSeconds(from), wholeSeconds(a.Bounds.ProbedDown+2*a.Bounds.Sync)),
-	}}
+	length := a.Bounds.ProbedDown + 2*a.Bounds.Sync
+	return Advice{Edits: append([]Edit{
+		setTo("load.servers", server),
+		addTo("load.outages", "{server: %d, from: %s, for: %s}", server, wholeSeconds(from), wholeSeconds(length)),
+	}, a.lasts(from+length+a.Bounds.ProbedUp+2*a.Bounds.Sync).Edits...)}
 }
 
 // hasSilence asks for a client that falls silent for long enough to expire, after all faults.
@@ -189,8 +190,9 @@ func hasSilence(a Adviser) Advice {
 	clients := client + a.Load.Leaving
 	edits := unless(clients <= a.Load.EphemeralClients,
 		a.withClients("ephemeral", clients, a.Load.EphemeralServices)...).Edits
-	return Advice{Edits: append(edits,
-		addTo("load.silences", "{client: %d, from: %s}", client, wholeSeconds(a.calmFrom()+a.Bounds.Sync)))}
+	from := a.calmFrom() + a.Bounds.Sync
+	edits = append(edits, addTo("load.silences", "{client: %d, from: %s}", client, wholeSeconds(from)))
+	return Advice{Edits: append(edits, a.lasts(from+a.expiry()+2*a.Bounds.Sync).Edits...)}
 }
 
 // hasDepartures asks for an instance that is deregistered or expires, early enough to be seen gone.
