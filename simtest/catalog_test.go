@@ -56,8 +56,8 @@ func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
 	require.Equal(t, []string{"PASS calm", "FAIL undecided"}, subtests(output), output)
 	require.Contains(t, output, "undecided  expiry “")
 
-	output = run(test, "PROGRAM=./node", "SCENARIOS=calm members-change")
-	require.Equal(t, []string{"PASS calm", "SKIP members-change"}, subtests(output), output)
+	output = run(test, "PROGRAM=./node", "SCENARIOS=members-change")
+	require.Equal(t, []string{"SKIP members-change"}, subtests(output), output)
 	require.Contains(t, output, "not everything that was asked for was tested")
 	require.Contains(t, output, "--- FAIL: TestSuite ")
 }

@@ -46,6 +46,8 @@ func (d *draft) drawClients() {
 	if d.chance(0.02) {
 		l.Timeout = 30 * time.Second
 	}
+	l.ConnectTimeout = sometimes(d.dice, 0.08, min(l.Timeout, 3*time.Second))
+	l.RandomNodes = d.chance(0.08)
 	l.BeatInterval = pick(d.dice, 5*time.Second, time.Duration(d.between(1, 10))*time.Second)
 	l.ObserveInterval = sometimes(d.dice, 0.98, time.Millisecond*pick[time.Duration](d.dice,
 		250, 500, 500, 1000, 1000, 1000, 1000, 1500, 2000, 2000, 3000, 5000))
