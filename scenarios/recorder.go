@@ -292,10 +292,10 @@ func (r *Recorder) clientsOf(machine string) []string {
 }
 
 // resolve calls roster.resolve under the mutex.
-func (r *Recorder) resolve(number int, fault Fault, later Plan) (injection Injection, text string, err error) {
+func (r *Recorder) resolve(number int, fault Fault) (injection Injection, text string, err error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return r.roster.resolve(number, fault, later...)
+	return r.roster.resolve(number, fault)
 }
 
 // dueBoots calls roster.dueBoots under the mutex.
