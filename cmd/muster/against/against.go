@@ -11,7 +11,6 @@
 package against
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"

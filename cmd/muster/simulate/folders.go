@@ -154,18 +154,20 @@ const preparation = "the build"
 // error, it only corrects a file that is there. It returns err.
 func MarkUnstarted(ctx context.Context, out string, chosen []scenarios.Scenario, err error) error {
 	_, absent := os.Stat(filepath.Join(out, JUnitFile))
-	var notRun []run.Omission
+	isRefused := errors.As(err, new(*fit.NotApplicableError))
+	why := strings.ReplaceAll(err.Error(), "\n", "; ")
+	notRun := []run.Omission{{Kind: run.Interrupted, What: preparation, Why: why}}
 	switch {
-	case errors.As(err, new(*fit.NotApplicableError)) && len(chosen) > 0:
+	case ctx.Err() != nil:
+		notRun[0].Why = unfinished
+	case absent != nil && !isRefused:
+		return err
+	case slices.ContainsFunc(chosen, func(s scenarios.Scenario) bool { return !s.IsImplied || len(s.Groups) > 0 }):
 		request := source.NewRequest(chosen)
 		for _, s := range chosen {
-			request.Record(s.Name, strings.ReplaceAll(err.Error(), "\n", "; "))
+			request.Record(s.Name, why)
 		}
 		notRun = request.Gaps()
-	case ctx.Err() == nil && absent != nil:
-		return err
-	default:
-		notRun = []run.Omission{{Kind: run.Interrupted, What: preparation, Why: unfinished}}
 	}
 	RecordWithoutRuns(ctx, out, notRun)
 	return err
