@@ -97,14 +97,14 @@ func (c *comparison) gaps() []run.Omission {
 		if s.trial != nil {
 			name = s.trial.family.Name
 		}
-		if s.hasRun {
+		if isSurvey := s.trial != nil && len(s.trial.Places) == 0; s.hasRun && !isSurvey {
 			request.Record(name, cmp.Or(s.dropped, uncompared[s.name()]))
 		}
 	}
 	for _, s := range c.builds.changed.Chosen {
-		isItsTrial := func(t *candidate) bool { return t.trial.family.Name == s.Name }
+		isItsTrial := func(t *candidate) bool { return t.trial.family.Name == s.Name && len(t.trial.Places) > 0 }
 		if _, isFamily := s.Family(); isFamily && !slices.ContainsFunc(c.trials, isItsTrial) {
-			request.Record(s.Name, "the family has no trial")
+			request.Record(s.Name, "the family has found nothing to try")
 		}
 	}
 	return request.Gaps()
