@@ -82,14 +82,12 @@ func TestOneRuleDecidesEveryExitCode(t *testing.T) {
 		{"", "registries --no-run --out WORK/f", exit.Failed, "no runs"},
 		{"", "test ./testdata/idle", exit.Failed, "no test has run"},
 	} {
-		command := names.Replace(c.command)
-		if before, _, hasRun := strings.Cut(command, "/RUN"); hasRun {
-			parent := strings.Fields(before)[1]
-			command = strings.Replace(command, parent+"/RUN", string(soleRun(t, parent)), 1)
-		}
-		arguments := strings.Fields(command)
+		arguments := strings.Fields(names.Replace(c.command))
 		covered[arguments[0]] = true
 		t.Run(c.command, func(t *testing.T) {
+			if parent, hasRun := strings.CutSuffix(arguments[1], "/RUN"); hasRun {
+				arguments[1] = string(soleRun(t, parent))
+			}
 			out := filepath.Join(work, c.out)
 			if c.out != "" {
 				arguments = append(arguments, "--out", out)

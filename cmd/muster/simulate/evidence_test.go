@@ -151,7 +151,7 @@ func TestAnInterruptedBuildIsNoPass(t *testing.T) {
 	require.Equal(t, io.EOF, MarkUnstarted(ctx, unused, nil, io.EOF))
 	require.NoDirExists(t, unused, "the command was refused")
 	require.Equal(t, io.EOF, MarkUnstarted(ctx, out, nil, io.EOF))
-	require.Contains(t, junitOf(t, out), interruptedCase, "the file of an earlier command is no result of this one")
+	require.Contains(t, junitOf(t, out), `<error message="interrupted: EOF"`, "the earlier file is outdated")
 	require.Error(t, again(t.Context(), r, out, jobs...))
 	cancel()
 	require.Equal(t, io.EOF, MarkUnstarted(ctx, out, nil, io.EOF))
