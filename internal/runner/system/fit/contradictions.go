@@ -24,7 +24,8 @@ func contradiction(d system.Description, s scenarios.Scenario, written history.B
 		unhealthyAfter, removedAfter = 0, 0
 	}
 	lease := limit{"the lease", cmp.Or(removedAfter, bounds.RemovedAfter)}
-	if 0 < bounds.MaxLease && bounds.MaxLease < lease.length {
+	// What a server's own limit does to the clients is a fair question for objectives.
+	if 0 < bounds.MaxLease && bounds.MaxLease < lease.length && !s.HasObjectives() {
 		lease = limit{"the longest lease", bounds.MaxLease}
 	}
 	healthy := limit{"the time after which an instance is unhealthy", cmp.Or(unhealthyAfter, bounds.UnhealthyAfter)}

@@ -24,6 +24,7 @@ func TestTimesThatExcludeEachOtherAreRefused(t *testing.T) {
 		{"", "load: {}\nbounds: {empty_service: 30s}", "must be at most bounds.empty_service"},
 
 		{"", "load: {lease: 3s}", ""},
+		{"", "load: {}\nbounds: {max_lease: 4s}\nobjectives: {live_missing: 0s}", ""},
 		{"", "load: {protocol: grpc, heartbeat_interval: 1m}", ""},
 		{"", "load: {persistent_clients: 2, heartbeat_interval: 1m}", ""},
 		{"etcd", "load: {lease: 60s, heartbeat_interval: 20s}", ""},
