@@ -104,7 +104,10 @@ func (r Result) cutShort() bool {
 }
 
 // failed reports whether the run has not passed, for another reason than that it is Unchecked.
-func (r Result) failed() bool { return r.ExitCode() != exit.OK && (!r.AsExpected() || r.cutShort()) }
+func (r Result) failed() bool {
+	hasOtherReason := !r.AsExpected() || r.cutShort()
+	return r.ExitCode() != exit.OK && hasOtherReason
+}
 
 // hasKnown reports whether a known failure has decided one of the run's verdicts.
 func (r Result) hasKnown() bool {

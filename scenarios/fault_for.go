@@ -158,7 +158,8 @@ func (p Plan) expanded() (plan Plan) {
 			remedy.Fault.On = Side(Victims)
 		}
 		open[remedy.Fault.Kind]--
-		mayUndoMore := open[remedy.Fault.Kind] > 0 || kind.NeedsBoot() && pauses > 0
+		mayEndPause := kind.NeedsBoot() && pauses > 0
+		mayUndoMore := open[remedy.Fault.Kind] > 0 || mayEndPause
 		if kind.Has(run.Pauses) {
 			pauses--
 			mayUndoMore = mayUndoMore || lastBoot > m.step

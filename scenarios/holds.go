@@ -28,7 +28,7 @@ func (c *roster) keepOthers(step *Injection, reverted []Injection) {
 			continue
 		}
 		step.Kept = append(step.Kept, *s)
-		if isWhole || endsPause && s.Kind.Has(run.Pauses) {
+		if staysPaused := endsPause && s.Kind.Has(run.Pauses); isWhole || staysPaused {
 			step.hold(s.Machines)
 		}
 	}
@@ -95,7 +95,8 @@ func (c *roster) deferBoots(step Injection) {
 	c.Deferred = slices.DeleteFunc(slices.Clone(c.Deferred), func(boot Injection) bool {
 		node := boot.Machines[0]
 		isReplaced := slices.Contains(held, node) && boot.Kind.HasOnly(run.Boots)
-		return isReplaced || step.Kind.Has(run.Boots) && slices.Contains(step.Machines, node)
+		isStarted := step.Kind.Has(run.Boots) && slices.Contains(step.Machines, node)
+		return isReplaced || isStarted
 	})
 	for _, node := range held {
 		waits := slices.ContainsFunc(c.Deferred, func(boot Injection) bool { return boot.Machines[0] == node })

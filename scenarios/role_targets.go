@@ -251,7 +251,7 @@ func (r *resolution) find(role Role) ([]string, error) {
 	}
 	switch role {
 	case Leader:
-		if c.Leader == "" || c.down(c.Leader) && !r.isRolling {
+		if isOut := c.Leader != "" && c.down(c.Leader) && !r.isRolling; c.Leader == "" || isOut {
 			return nil, errors.New("no node reports being the leader")
 		}
 		return []string{c.Leader}, nil

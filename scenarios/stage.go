@@ -225,7 +225,8 @@ func (s Injection) Remaining(inForce []Injection) []Injection {
 		case s.Kind.Has(run.Boots) && (isExit || fault.Kind.Has(run.Pauses) && s.Number != ownStep):
 			fault.Machines = without(fault.Machines, s.Machines)
 		}
-		isOver := slices.Contains(s.Undone, fault.Number) || isExit && len(fault.Machines) == 0
+		areAllBack := isExit && len(fault.Machines) == 0
+		isOver := slices.Contains(s.Undone, fault.Number) || areAllBack
 		if !isOver {
 			kept = append(kept, *fault)
 		}
