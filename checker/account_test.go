@@ -62,8 +62,8 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 		})
 	}
 	window := func(from, to float64) []measure.Window { return []measure.Window{{From: from, To: to}} }
-	rollCall := func(s *sketch, at float64) *sketch {
-		return s.does(model.RollCallPrefix+"-writer-n2", model.Register, "n2", at, at+0.1, model.OK,
+	pinned := func(s *sketch, at float64) *sketch {
+		return s.does(model.PinnedPrefix+"n2-writer-1", model.Register, "n2", at, at+0.1, model.OK,
 			func(r, _ *model.Record) { r.Instance = new(instance(8, "1")) })
 	}
 	for name, c := range map[string]struct {
@@ -78,9 +78,8 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 		"one call to a running node": {
 			hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), window(20e3, 23.1e3),
 		},
-		"a roll call comes later": {rollCall(hangs(killed(), "n2", 20, 23), 50), window(20e3, 23e3)},
-		"a roll call succeeds meanwhile": {
-			rollCall(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
+		"a pinned client succeeds meanwhile": {
+			pinned(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
 		},
 	} {
 		assert.Equal(t, c.want, Measure(c.sketch.input()).Operations[0].Unavailable.Windows, name)
@@ -188,10 +187,30 @@ func TestCallsBehindABalancer(t *testing.T) {
 
 func TestPollsHideNoOutageOfTheClientsReads(t *testing.T) {
 	s := ephemeralSketch(60).allObserve(1, 60).callsOften(model.Query, "n1", 10, 20, model.OK).
-		callsOften(model.Query, "n1", 20, 21, model.Fail).callsOften(model.Query, "n1", 24, 30, model.OK)
+		callsOften(model.Query, "n1", 20, 24, model.Fail).callsOften(model.Query, "n1", 24, 30, model.OK)
 	s.in.Objectives.ReadOutage = new(2 * time.Second)
 	verdicts, _ := s.accounted(t)
 	assert.Equal(t, Violated, verdictOn(t, verdicts, "read_outage").Outcome)
+}
+
+func TestALimitInsideTheRangeOfAnOutageIsUndecided(t *testing.T) {
+	reads := func(s *sketch, from, to float64, outcome model.Phase) *sketch {
+		return s.callsOften(model.Query, "n1", from, to, outcome)
+	}
+	before := func(until float64) *sketch { return reads(ephemeralSketch(60).allObserve(1, 60), 10, until, model.OK) }
+	for name, calls := range map[string]func() *sketch{
+		"nobody calls after the failures":  func() *sketch { return reads(reads(before(20), 20, 22, model.Fail), 28, 40, model.OK) },
+		"nobody calls before the failures": func() *sketch { return reads(reads(before(20), 26, 28, model.Fail), 28, 40, model.OK) },
+	} {
+		for limit, want := range map[time.Duration]verdict.Outcome{1: Violated, 5: Undecided, 10: Holds} {
+			s := calls()
+			s.in.Objectives.ReadOutage = new(limit * time.Second)
+			verdicts, _ := s.accounted(t)
+			v := verdictOn(t, verdicts, "read_outage")
+			assert.Equal(t, want, v.Outcome, "%s: %s", name, v.Reason)
+			assert.Regexp(t, `^[12]\.\d s to 8\.\d s, for a limit`, v.Reason, name)
+		}
+	}
 }
 
 func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {

@@ -38,13 +38,9 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 	healed := func() *sketch { return persistentSketch().fault(run.KindIsolate, 10, 40).allObserve(0, 100) }
 	others := func() *sketch { return healed().accepts("c2", "n2", write, 70).accepts("c2", "n3", write, 70) }
 	const failing, untried = "persistent writes were still failing at n1", "not checked: the recovery of persistent"
-	called := others()
-	called.in.Run.Details = []byte(`{"load": {"roll_calls": [{"from_ns": 50000000000}]}}`)
 	const shown = "all 3 nodes served their clients"
 	checkExamples(t, Available, []example{
 		{"each node serves after the bound", others().accepts("c1", "n1", write, 61), Holds, shown},
-		{"or in a roll call after the heal", called.accepts("test-call-writer-n1", "n1", write, 55), Holds, shown},
-		{"but not before one", others().accepts("test-call-silent-n1", "n1", write, 41), Holds, untried},
 		{"the clients stop within the bound", others().accepts("c1", "n1", write, 45), Holds, untried},
 		{"they leave the node during its fault", others().failsEach("n1", write, 11, 12), Holds, untried},
 		{"and are served nowhere", healed().failsEach("n1", write, 11, 12), Undecided, failing},
@@ -57,11 +53,11 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 	})
 }
 
-func TestTheUpdateOfARollCallNeedsAWitness(t *testing.T) {
-	const writer = "test-call-writer-n1"
+func TestASteadyUpdateNeedsAWitness(t *testing.T) {
+	const writer = "steady-visitor-n1"
 	updates := func(s *sketch, outcome model.Phase) *sketch {
-		return s.accepts("test-call-writer-n2", "n2", model.Update, 70).
-			accepts("test-call-writer-n3", "n3", model.Update, 70).
+		return s.accepts("steady-visitor-n2", "n2", model.Update, 70).
+			accepts("steady-visitor-n3", "n3", model.Update, 70).
 			does(writer, model.Update, "n1", 70, 70.1, outcome, func(_, _ *model.Record) {})
 	}
 	cutUntil := func(end float64) *sketch {

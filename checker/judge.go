@@ -44,9 +44,9 @@ func (g guarantee) Check(ctx context.Context, in Input) verdict.Verdict {
 // undecided too, and so are the met objectives, and the violations that those commands may have caused. So is a
 // watch that ends while a node does not serve, and a time limit that was missed while the host was overloaded.
 //
-// A run of a scenario also gets verdicts on Running, OneLeader, WellFormed and Scoped where they apply, unless the
-// scenario ignores them or the system does not promise them. These verdicts follow those on the other properties, and
-// are left out if they are undecided.
+// A run of a scenario also gets verdicts on all that its system promises, and on Running, OneLeader, WellFormed and
+// Scoped where they apply, unless the scenario ignores them. These verdicts follow those on the expected properties,
+// and are left out if they are undecided.
 //
 // A run in which a server exited unexpectedly, or after a fault of its disk, always gets a verdict on Running. One in
 // which a path stopped for good gets one on Available. A run of programs that use the Antithesis SDK always gets

@@ -185,21 +185,6 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 	}
 }
 
-func TestALullMakesNoOutage(t *testing.T) {
-	for name, c := range map[string]struct {
-		failsUntil float64
-		want       []measure.Window
-	}{
-		"one call fails":     {30.5, nil},
-		"calls keep failing": {36, []measure.Window{{From: 30_000, To: 40_100}}},
-	} {
-		s := persistentSketch().acceptsWrites("n1", 10, 11).failsWrites("n1", 30, c.failsUntil).
-			acceptsWrites("n1", 40, 41)
-		s.in.Run.Details = []byte(`{"load": {"lulls": [{"from_ns": 20000000000}]}}`)
-		assert.Equal(t, c.want, Measure(s.input()).Operations[0].Unavailable.Windows, name)
-	}
-}
-
 func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
 	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
 	assert.Equal(t, []measure.Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)

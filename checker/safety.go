@@ -12,8 +12,9 @@ import (
 	"muster/model/run"
 )
 
-// byDefault returns the check of a safety property that the scenario does not name, and whether it applies to the run.
-// These checks need nothing of the load, and no promise of a time or of a level of consistency.
+// byDefault returns the check of a property that the scenario does not name, and whether it applies to the run. That is
+// so for each property that the system promises, and for the safety checks, which need no promise of a time or of a
+// level of consistency.
 func byDefault(
 	in history.Input, g guarantee, expected map[verdict.Property]verdict.Outcome,
 ) (_ guarantee, applies bool) {
@@ -35,7 +36,13 @@ func byDefault(
 	case verdict.Scoped:
 		return g, knowsAllWrites(in)
 	}
-	return g, false
+	// A scenario that expects a promise to be broken has taken its preconditions away, such as disks that keep data.
+	promised := in.Scenario().Promised
+	voidsPromises := slices.ContainsFunc(promised, func(other string) bool {
+		outcome, isNamed := expected[verdict.Property(other)]
+		return isNamed && outcome != verdict.Holds
+	})
+	return g, slices.Contains(promised, name) && !voidsPromises
 }
 
 // oneLeaderWhereCertain judges the elections before any node may have lost its vote. It leaves out the roles that

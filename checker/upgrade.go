@@ -23,6 +23,8 @@ var redefined = map[int][]string{
 		// Other rules decided when a list was up to date.
 		"convergence_ms", "push_delay_*", "*_instance_seconds",
 	},
+	// The calls and the instances that stay at one node did not count.
+	4: {"*_ok_count", "*_refused_count", "*_latency_*", "push_delay_*", "*_instance_seconds", "convergence_ms"},
 }
 
 // Redefined returns the family of a figure, such as "*_unavailable_*", if its meaning has changed since a format of

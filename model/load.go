@@ -85,13 +85,14 @@ type Load struct {
 	FailoverProbe time.Duration `json:"failover_probe_ns,omitempty"`
 	// WarmUp is how long after the start of the workload all clients wait before their first operation.
 	WarmUp time.Duration `json:"warm_up_ns"`
-	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats and
-	// observers continue, and a client still registers again when a heartbeat finds its instance gone.
+	// Stop is when clients stop invoking operations, from the start of the workload. 0 means never. Heartbeats,
+	// steady calls and observers continue, and a client still registers again when a heartbeat finds its instance gone.
 	Stop time.Duration `json:"stop_ns"`
-	// RollCalls show that each node works. They are in the order of time.
-	RollCalls []RollCall `json:"roll_calls,omitempty"`
-	// Lulls are the periods in which the load is light.
-	Lulls []Lull `json:"lulls,omitempty"`
+	// SteadyCalls show at any time whether each node works.
+	SteadyCalls SteadyCalls `json:"steady_calls,omitzero"`
+	// RollCalls and Lulls are what stored loads have instead; see [Load.Migrated].
+	RollCalls []StoredPeriod `json:"roll_calls,omitempty" internal:"true"`
+	Lulls     []StoredPeriod `json:"lulls,omitempty" internal:"true"`
 	// Lockstep, if not 0, makes clients wait for the next multiple of this time before they act, so that their requests
 	// arrive together and contend.
 	Lockstep time.Duration `json:"lockstep_ns,omitempty"`
@@ -146,6 +147,38 @@ func (l Load) EphemeralInstances() int { return l.EphemeralClients * max(l.Insta
 // OnlyScripted reports whether all clients follow scripts, apart from the observers. Protocol then applies to none.
 func (l Load) OnlyScripted() bool {
 	return len(l.Scripted) > 0 && l.EphemeralClients+l.PersistentClients+l.Subscribers == 0 && !l.Variety.hasClients()
+}
+
+// Moved returns the load with each of its moments replaced. to must keep their order, and map 0 to 0.
+func (l Load) Moved(to func(time.Duration) time.Duration) Load {
+	move := func(from, length *time.Duration) {
+		*length = to(*from+*length) - to(*from)
+		*from = to(*from)
+	}
+	for _, moment := range []*time.Duration{
+		&l.WarmUp, &l.Stop, &l.SteadyCalls.From, &l.Variety.CanaryAt, &l.StoreFeatures.RemoveAt, &l.StoreFeatures.LoginsAt,
+	} {
+		*moment = to(*moment)
+	}
+	move(&l.Variety.QuietFrom, &l.Variety.QuietFor)
+	l.Silences = slices.Clone(l.Silences)
+	for i := range l.Silences {
+		move(&l.Silences[i].From, &l.Silences[i].For)
+	}
+	l.Outages = slices.Clone(l.Outages)
+	for i := range l.Outages {
+		move(&l.Outages[i].From, &l.Outages[i].For)
+	}
+	l.Scripted = slices.Clone(l.Scripted)
+	for i := range l.Scripted {
+		actions := slices.Clone(l.Scripted[i].Actions)
+		for j, action := range actions {
+			actions[j].At = to(action.At)
+			actions[j].Until = to(action.Until)
+		}
+		l.Scripted[i].Actions = actions
+	}
+	return l
 }
 
 // Store is a kind of data that servers keep.
@@ -291,7 +324,7 @@ func (l Load) Validate() error {
 				l.BeatInterval, scripted.Name)
 		}
 	}
-	wrong = append(wrong, l.scheduleProblems()...)
+	wrong = append(wrong, l.steadyProblems()...)
 	return errors.Join(slices.Concat(wrong, l.choiceProblems(), l.validatePauses(), l.Variety.problems(l))...)
 }
 

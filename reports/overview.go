@@ -90,7 +90,7 @@ func (s *shownRun) overview(narrow bool) plots.Overview {
 func (s *shownRun) withSilences(faults []plots.Window) []plots.Window {
 	w, clients := plots.Window{Family: run.MachineFamily}, map[string]bool{}
 	for i := range s.history.Records {
-		if r := &s.history.Records[i]; r.Call == model.ClientSilent && !model.OfRollCall(r.Client, r.Service) {
+		if r := &s.history.Records[i]; r.Call == model.ClientSilent && !model.IsSteady(r.Client) {
 			w.From, w.Until, clients[r.Client] = cmp.Or(w.From, r.T), r.T, true
 		}
 	}

@@ -41,12 +41,9 @@ func (s *shownRun) pictures() []plots.Picture {
 			continue
 		}
 		available = append(available, s.availability(row))
-		calls := slices.DeleteFunc(slices.Clone(s.calls()[row]), account.IsWitness)
 		title := row.Title()
-		if len(calls) > 0 {
-			titles = append(titles, title)
-		}
-		for _, o := range calls {
+		titles = append(titles, title)
+		for _, o := range s.calls()[row] {
 			timed = append(timed, plots.Operation{
 				Kind: title, Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: outcomeOf(o),
 			})

@@ -118,13 +118,13 @@ func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	return s.byRow
 }
 
-// measured returns the operations that the figures count, without the roll calls and what muster cut short.
+// measured returns the operations that the figures count, without what muster cut short.
 func (s *shownRun) measured() []*model.Operation {
 	if s.counted == nil {
 		operations := s.operations()
 		for i := range operations {
 			o := &operations[i]
-			if !model.OfRollCall(o.Invoked.Client, o.Invoked.Service) && !facts.IsCutShort(o, s.Run.Lasted) {
+			if !facts.IsCutShort(o, s.Run.Lasted) {
 				s.counted = append(s.counted, o)
 			}
 		}

@@ -37,10 +37,10 @@ func (r *records) recountAccount(t *testing.T, result reports.Result) {
 func (r *records) recountOutage(t *testing.T, o account.Outage) (failed []model.Operation) {
 	hasEnd := false
 	for _, call := range r.operations {
-		isOfRollCall := model.OfRollCall(call.Invoked.Client, call.Invoked.Service)
+		isPinned := model.IsPinned(call.Invoked.Client)
 		isOfRow := o.Use == "" || r.rowOf(call) == o.Row
 		isThere := o.Node == "" || cmp.Or(call.Completed.Node, call.Invoked.Node) == o.Node
-		isOtherSuccess := succeeded(call) && isOfRollCall
+		isOtherSuccess := succeeded(call) && isPinned
 		isAlike := o.Has(r.kindOf(call)) && !isOtherSuccess
 		isOfKind := !o.IsPartial || isAlike
 		if !isOfRow || !isThere || !isOfKind || call.Completed.NotRegistered {
@@ -54,7 +54,7 @@ func (r *records) recountOutage(t *testing.T, o account.Outage) (failed []model.
 		isBeforeEnd := call.Invoked.T < o.To || done == o.To
 		isSentInside := o.From <= call.Invoked.T && isBeforeEnd
 		isTried := isSentInside || isOpen
-		insists := isOfRollCall && o.Node == "" && !succeeded(call)
+		insists := isPinned && o.Node == "" && !succeeded(call)
 		if failedOrHung(call) && isTried && !insists {
 			failed = append(failed, call)
 		}
@@ -74,7 +74,7 @@ func (r *records) findOmittedOutages(t *testing.T, row account.Row, all []accoun
 	var failed []model.Operation
 	var served time.Duration
 	for _, call := range calls {
-		isOfClient := r.kindOf(call) != "" && !model.OfRollCall(call.Invoked.Client, call.Invoked.Service)
+		isOfClient := r.kindOf(call) != "" && !model.IsPinned(call.Invoked.Client)
 		switch {
 		case succeeded(call):
 			failed = nil

@@ -98,14 +98,13 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.GracePeriod = cmp.Or(given.GracePeriod, a.GracePeriod)
 	a.RestartOnExit = given.RestartOnExit || a.RestartOnExit
 	a.Request = mergedRequest(a.Request, given.Request)
-	fill(&s.Load.RollCalls, !s.open.rollCalls, nil)
-	fill(&s.Load.Lulls, !s.open.lulls, nil)
 	hasDefaultClients := s.IsBuiltIn() || s.open.clients
 	if hasDefaultClients && !hadAny {
 		load := witnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
 		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix
-		s.Load, s.Sometimes, s.open.silences = load, nil, false
+		s.Load = load
+		s.Sometimes = nil
 	}
 	return s
 }
@@ -123,7 +122,7 @@ func mergedRequest(written, given *model.Request) *model.Request {
 // HeartbeatProperties are the properties whose checkers must see the heartbeats of the instances' clients.
 var HeartbeatProperties = []verdict.Property{verdict.NoLoss, verdict.Kept, verdict.NoGhost, verdict.Expiry}
 
-// JudgingApplications returns a scenario that has applications with the expectations and the length that suit them.
+// JudgingApplications returns a scenario that has applications with the expectations that suit them.
 // What its file expects of muster's own clients stays, except for HeartbeatProperties.
 func (s Scenario) JudgingApplications() Scenario {
 	if !s.Applications.Any() {
@@ -140,9 +139,6 @@ func (s Scenario) JudgingApplications() Scenario {
 		delete(expect, property)
 	}
 	s.Expect = expect
-	if s.IsBuiltIn() || s.open.lasts {
-		s.Lasts = max(s.lastEvent(), s.Load.Stop) + time.Second
-	}
 	return s
 }
 

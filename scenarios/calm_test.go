@@ -18,7 +18,7 @@ import (
 	"muster/sim/trace"
 )
 
-// Neither the staggered start, nor roll calls, probes or the end of a run may look like harm.
+// Neither the staggered start, nor steady calls, probes or the end of a run may look like harm.
 func TestRunsWithoutHarmfulFaultsShowNoHarm(t *testing.T) {
 	slow.Test(t, "it makes many runs")
 	const limits = "objectives: {failed_calls: 0, change_delay: 5s, live_missing: 0s, write_outage: 0s}\n"

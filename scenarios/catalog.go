@@ -13,14 +13,14 @@ import (
 )
 
 // The catalog's clients wait while the cluster boots and elects a leader. Faults are injected at slightly random times.
-// All later times follow from the bounds; see defaults_times.go.
+// All later times follow from the bounds; see schedule.go.
 const (
 	warmUp = 8 * time.Second
 	// In most scenarios the first fault is injected up to injectWithin after injectFrom.
 	injectFrom   = 15 * time.Second
 	injectWithin = 2 * time.Second
-	// afterRollCall stands for the time of a step that waits for the bound of the step before it, and for a roll call.
-	afterRollCall = time.Duration(-1)
+	// held stands for the time of a last step that waits until the cluster has been seen to cope with the one before.
+	held = time.Duration(-1)
 	// firstInstance is what the first ephemeral client of a workload provides.
 	firstInstance = "10.1.0.1:8080"
 	// firstService is the service of firstInstance. In nacos1 its name decides which node is responsible.
@@ -35,8 +35,8 @@ var bothProfiles = []Profile{Nacos2, Nacos1}
 func defaultLoad() model.Load {
 	return model.Load{
 		EphemeralClients: 6, PersistentClients: 4, EphemeralServices: 3, PersistentServices: 2,
-		OperationsPerSecond: 40, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
-		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond,
+		OperationsPerSecond: 16, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second,
 		WarmUp: warmUp, Leaving: 2, Variety: model.Variety{Scopes: true},
 	}
 }
@@ -86,6 +86,9 @@ func bareCatalog() []Scenario {
 
 // withDefaults fills in the catalog's defaults: three nacos2 nodes, defaultLoad, expectCorrect and the schedule.
 func withDefaults(s Scenario) Scenario {
+	if s.open.moves { // it has them
+		return s.Scheduled(OwnNode())
+	}
 	if s.Profiles == nil {
 		s.Profiles = []Profile{Nacos2}
 	}
@@ -100,16 +103,15 @@ func withDefaults(s Scenario) Scenario {
 	}
 	s.Load.RandomPhases = true
 	s.Cluster.StartWithin = s.defaultStartWithin()
-	s.Plan = slices.Clone(s.Plan)
-	for i, step := range s.Plan {
-		if step.At == afterRollCall {
-			s.Plan[i].At = s.heldUntil(s.Plan[i-1])
-		}
-	}
-	if s = s.scheduled(allTimes); !s.becomesCalm() {
+	s.open = open{stop: s.Load.Stop == 0, lasts: true, moves: true, derived: derivedTimes{held: held}}
+	s.open.held = len(s.Plan) > 0 && s.Plan.lastTime() == held
+	if !s.becomesCalm() {
 		s.Expect = s.Expect.Without(verdict.Steady)
 	}
-	return s.expectingProbes()
+	if s.Expect[verdict.Durable] == verdict.Holds && s.canProbe() {
+		s.Expect = s.Expect.With(Expect{verdict.Probed: verdict.Holds})
+	}
+	return s.WithSteadyCalls(s.Load.SteadyCalls).Scheduled(OwnNode())
 }
 
 // everydayScenarios returns the scenarios of the most common faults.
@@ -183,7 +185,7 @@ func everydayScenarios() []Scenario {
 			Plan: Plan{
 				Around(12*time.Second, injectWithin, ClockOffset(ResponsibleFor(firstInstance), 40*time.Second)),
 				At(14*time.Second, ClockDrift(ResponsibleFor(firstInstance), 10_000)),
-				At(afterRollCall, ClockReset(Victims)),
+				At(held, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.InstanceExpired},
@@ -269,7 +271,7 @@ func oneFault(fault Fault, until time.Duration, remedy Fault) Plan {
 }
 
 // heldFault is like oneFault for a scenario about failover. The rest of the cluster must serve before the remedy comes.
-func heldFault(fault, remedy Fault) Plan { return oneFault(fault, afterRollCall, remedy) }
+func heldFault(fault, remedy Fault) Plan { return oneFault(fault, held, remedy) }
 
 // silent returns the load with silences.
 func silent(load model.Load, silences ...model.Silence) model.Load {

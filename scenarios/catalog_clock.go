@@ -26,7 +26,7 @@ func clockScenarios() []Scenario {
 				Around(16*time.Second, injectWithin, ClockStrobe(Leader, 30*time.Second, 2*time.Second)),
 				Around(20*time.Second, injectWithin, ClockJump(Any, -20*time.Minute)),
 				Around(24*time.Second, injectWithin, ClockFreeze(Any)),
-				At(afterRollCall, ClockReset(Victims)),
+				At(held, ClockReset(Victims)),
 			},
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.InstanceExpired},
@@ -41,7 +41,7 @@ func clockScenarios() []Scenario {
 			Plan: Plan{
 				At(10*time.Second, ClockDrift(Leader, -100_000)),
 				Around(LongQuiet, injectWithin, Isolate(Leader)),
-				At(afterRollCall, Heal()),
+				At(held, Heal()),
 			},
 			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown},
 		},

@@ -76,7 +76,7 @@ func machineScenarios() []Scenario {
 			Claim: "A node that is taken off the member list but keeps running does not disturb the others, and " +
 				"catches up when it is listed again.",
 			Source: "Ongaro, Consensus: Bridging Theory and Practice, 4.2.3: removed servers can disrupt a cluster.",
-			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(afterRollCall, RelistNode(Node(1)))},
+			Plan:   Plan{At(10*time.Second, UnlistNode(Node(1))), At(held, RelistNode(Node(1)))},
 			Bounds: tightBounds,
 		},
 		{

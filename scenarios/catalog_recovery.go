@@ -35,6 +35,9 @@ func recoveryScenarios() []Scenario {
 	alone := withServers(defaultLoad(), 2,
 		model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
 	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
+	// Its peers replicate to a node only once its report has reached them, which may take 4 s.
+	returning := lightLoad()
+	returning.SteadyCalls.From = 30 * time.Second
 	polled := lightLoad()
 	polled.ObserveInterval = 250 * time.Millisecond
 	return []Scenario{
@@ -53,7 +56,7 @@ func recoveryScenarios() []Scenario {
 			Source: "A starting node loads a snapshot from a peer (DistroLoadDataTask). Raft's retries back off to " +
 				"10 s during an outage.",
 			Profiles: bothProfiles,
-			Load:     lightLoad(),
+			Load:     returning,
 			Plan: Plan{
 				Around(12*time.Second, time.Second/2, Kill(Node(3))),
 				At(25500*time.Millisecond, Restart(Victims)),

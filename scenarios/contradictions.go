@@ -39,9 +39,7 @@ func (s Scenario) lateTimes(given func(field string) bool) (wrong []problem) {
 	for i, outage := range l.Outages {
 		before(fmt.Sprintf("load.outages[%d].from", i), outage.From, "lasts", s.Lasts, "the server never fails")
 	}
-	for i, call := range l.RollCalls {
-		before(fmt.Sprintf("load.roll_calls[%d].from", i), call.From, "lasts", s.Lasts, "the roll call never begins")
-	}
+	before("load.steady_calls.from", l.SteadyCalls.From, "lasts", s.Lasts, "they never begin")
 	for i, client := range l.Scripted {
 		for j, action := range client.Actions {
 			field := fmt.Sprintf("load.scripted[%d].actions[%d].at", i, j)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"muster/checker/verdict"
 )
@@ -50,9 +49,6 @@ func (s *Scenario) compareWithOriginal() error {
 	originals, err := s.possibleOriginals()
 	s.CopyOf = ""
 	for _, original := range originals {
-		originals = append(originals, original.asFormerlyPrinted())
-	}
-	for _, original := range originals {
 		name := original.Name
 		original.Name = s.Name
 		original.Claim = s.Claim
@@ -64,41 +60,13 @@ func (s *Scenario) compareWithOriginal() error {
 			s.CopyOf = name
 			return nil
 		}
-		if maps.Equal(s.Expect, original.Expect) {
+		// Releases differ in whether the catalog expects these two.
+		common := func(e Expect) Expect { return e.Without(verdict.Steady).Without(verdict.Probed) }
+		if maps.Equal(common(s.Expect), common(original.Expect)) {
 			s.open.expectsAs = name
 		}
 	}
 	return err
-}
-
-// asFormerlyPrinted returns a built-in scenario as releases up to 8d1f950b printed it, so that their copies still
-// follow the system under test.
-func (s Scenario) asFormerlyPrinted() Scenario {
-	switch s.Name {
-	case "connections-silent":
-		s.Load.EphemeralClients = defaultLoad().EphemeralClients
-		s.Load.Silences = s.Load.Silences[:3]
-		s = s.scheduled(allTimes)
-	case "full-disk":
-		s.Plan = s.Plan[:3]
-		s = s.scheduled(allTimes)
-	case "leader-killed":
-		s.Load.PersistentClients = defaultLoad().PersistentClients
-		s.Load.ReadShare = defaultLoad().ReadShare
-	case "power-cut":
-		s.Plan = powerCuts(1)
-		s.Plan[0].AfterWrite = false
-		s = s.scheduled(allTimes)
-	case "prompt-changes", "connections-prompt-changes":
-		s.Load.Variety.Pace = time.Second / 2
-	case "lying-disks":
-		s.Cluster.Disk = ""
-	}
-	s = s.withPartsOf(nil)
-	s.Expect = s.Expect.Without(verdict.Steady)
-	s.Cluster.StartWithin = 0
-	s.Load.RandomPhases = false
-	return s
 }
 
 // possibleOriginals returns the scenario in CopyOf. If the user has replaced its name throughout the file, it returns

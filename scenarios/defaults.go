@@ -12,7 +12,6 @@ import (
 
 	"muster/checker/facts"
 	"muster/checker/history"
-	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
 )
@@ -24,8 +23,15 @@ var completing = []string{"name", "claim", "profiles", "cluster.nodes", "load.ti
 // open records which of the defaults that depend on the system under test a scenario has.
 type open struct {
 	// any is set for every file that is not complete.
-	any                                                                  bool
-	warmUp, stop, lasts, rollCalls, lulls, silences, subscribers, expect bool
+	any                                              bool
+	warmUp, stop, lasts, steady, subscribers, expect bool
+	// held is set if the last step waits for the bound of the one before it, and for the steady calls.
+	held bool
+	// moves is set if the seed is to move the faults.
+	moves bool
+	// writtenSteady holds the fields of the steady calls that are not open.
+	writtenSteady model.SteadyCalls
+	derived       derivedTimes
 	// deaths is set if clients die during the faults, for the objectives.
 	deaths bool
 	// expectsAs names the built-in scenario of which the file is an edited copy, if the expectations are the same.
@@ -56,82 +62,6 @@ func (s Scenario) IsDefault(field string) bool {
 		return s.open.unset[at]
 	}
 	return field == "expect" && (s.open.expect || s.ExpectsAsBuiltIn())
-}
-
-// WithDefaultsFor returns the scenario with its default times, silence, subscribers and expectations computed again,
-// for its present bounds and load, and for a system that promises the given properties. A nil promised stands for
-// muster's node. Only [ReadFile] returns scenarios with such defaults; what their file sets stays as it is.
-func (s Scenario) WithDefaultsFor(promised func(verdict.Property) bool) Scenario {
-	if promised == nil {
-		promised = func(p verdict.Property) bool { return p != verdict.MonotonicReads }
-	}
-	if s.open.subscribers && !promised(verdict.Pushed) {
-		s.Load.Subscribers = 0 // their lists would still be compared with the nodes'
-	}
-	s.fillTimes(promised)
-	if s.open.expect && s.open.rollCalls && !slices.Contains(s.decidable(), verdict.Probed) {
-		s = s.WithoutRollCallProbes()
-	}
-	if s.open.expect {
-		s.Expect = Expect{}
-		for _, property := range s.decidable() {
-			if promised(property) && !slices.Contains(s.Ignore, property) {
-				s.Expect[property] = verdict.Holds
-			}
-		}
-	}
-	return s
-}
-
-// WithBounds returns the scenario with other bounds. The times that its file leaves open move with them, and so does
-// the end of a scenario from the catalog. A default expectation that can no longer be decided is dropped.
-func (s Scenario) WithBounds(bounds history.Bounds) Scenario {
-	before, after := s, s
-	after.Bounds = bounds
-	if s.followsSchedule() {
-		return after.Rescheduled(s)
-	}
-	if s.IsBuiltIn() {
-		before.open = open{stop: s.Load.Stop > 0, lasts: true}
-		before.Load.Lease, after.open = 0, before.open
-	}
-	if before.Bounds == bounds && before.Load.Lease == s.Load.Lease {
-		return s
-	}
-	if after.open.warmUp {
-		after.Load.WarmUp = max(s.Load.WarmUp, after.defaultWarmUp())
-	}
-	push, expiry := s.hasRollCall()
-	witnessed := map[verdict.Property]bool{
-		verdict.Pushed: push, verdict.Expiry: expiry || len(s.Load.Silences) > 0,
-		verdict.Probed: s.Load.ProbesInRollCall(),
-	}
-	promised := func(p verdict.Property) bool { return witnessed[p] }
-	before.fillTimes(promised)
-	after.fillTimes(promised)
-	// Fitting may have added to the default times, so they move by the difference.
-	after.Lasts, after.open = s.Lasts+max(0, after.Lasts-before.Lasts), s.open
-	after.Load.Stop = min(after.Lasts, max(0, s.Load.Stop+after.Load.Stop-before.Load.Stop))
-	if s.open.rollCalls && s.open.lasts && len(s.Load.RollCalls) > 0 && len(after.Load.RollCalls) > 0 {
-		after.finalRollCall().From += max(0, s.finalRollCall().From-before.finalRollCall().From)
-	}
-	for property := range s.Expect {
-		if s.open.expect && !slices.Contains(after.decidable(), property) {
-			after.Expect = after.Expect.Without(property)
-		}
-	}
-	return after
-}
-
-// WithTimeout returns the scenario with another timeout of its clients. The end of a scenario from the catalog moves
-// with it. The times that a file leaves open move at the next [Scenario.WithDefaultsFor].
-func (s Scenario) WithTimeout(timeout time.Duration) Scenario {
-	after := s
-	after.Load.Timeout = timeout
-	if s.IsBuiltIn() && !s.followsSchedule() {
-		after.Lasts += max(0, timeout-s.Load.Timeout)
-	}
-	return after.Rescheduled(s)
 }
 
 // fillDefaults gives a scenario the defaults of the fields that its file does not set, except the name. given reports
@@ -165,11 +95,9 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 	fill(&s.Load.RandomPhases, given("load.random_phases"), true)
 	fill(&s.Cluster.StartWithin, given("cluster.start_within"), s.defaultStartWithin())
 	// Scripts on their own may change what any other client relies on.
-	s.open.rollCalls = !given("load.roll_calls") && !s.Load.OnlyScripted()
-	// Objectives count calls, and need exact times.
-	ownPace := given("load.operations_per_second") || given("load.observe_interval")
-	s.open.lulls = !given("load.lulls") && !ownPace && !s.HasObjectives()
-	*s = s.WithDefaultsFor(nil)
+	if !given("load.steady_calls") && !given("load.roll_calls") && !s.Load.OnlyScripted() {
+		*s = s.WithSteadyCalls(model.SteadyCalls{})
+	}
 }
 
 // fillApplications makes muster's clients stand in for the applications that a plan names, and gives a scenario with
@@ -289,7 +217,7 @@ func (r Role) number(prefix string) int {
 	return number
 }
 
-// fillLoad fills in the load's fields, apart from those of fillTimes. given reports whether the file sets one.
+// fillLoad fills in the load's fields, apart from those of the schedule. given reports whether the file sets one.
 func (s *Scenario) fillLoad(given func(field string) bool) {
 	l, zones := &s.Load, max(len(s.loadWithZones().Zones), 1)
 	o := s.loosestObjectives()
@@ -302,7 +230,6 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		s.open.clients = true
 		s.open.subscribers = !given("subscribers") && l.Subscribers == 0
 		fill(&l.Subscribers, !s.open.subscribers, min(l.EphemeralClients, max(subscribersOver, zones)))
-		s.open.silences = !given("silences") && l.EphemeralClients > 0 && !s.open.deaths
 	}
 	services := max(servicesFor(l.EphemeralInstances()), min(l.Subscribers, 1), l.InstancesPerClient)
 	fill(&l.EphemeralServices, given("ephemeral_services"), (services+zones-1)/zones*zones) // the same in each zone
@@ -310,11 +237,16 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		l.Silences = s.deaths()
 	}
 	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
+	rate, observe := 10.0, time.Second
+	if s.HasObjectives() { // they need exact times
+		rate = 20
+		observe = time.Second / 2
+	}
 	switch {
 	case s.Applications.Any():
 		fill(&l.OperationsPerSecond, given("operations_per_second"), witnessLoad().OperationsPerSecond)
 	case l.EphemeralClients+l.PersistentClients > 0:
-		fill(&l.OperationsPerSecond, given("operations_per_second"), 20)
+		fill(&l.OperationsPerSecond, given("operations_per_second"), rate)
 		fill(&l.ReadShare, given("read_share"), 0.5)
 	}
 	silent := map[int]bool{}
@@ -331,7 +263,6 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 	fill(&l.BeatInterval, given("heartbeat_interval"),
 		min(5*time.Second, cmp.Or(l.UnhealthyAfter, l.Lease, time.Minute)/3).Truncate(time.Millisecond))
 	// Observers list every service at every node, so with many services they would make most of the calls.
-	observe := 500 * time.Millisecond
 	if l.EphemeralServices+l.PersistentServices > 20 {
 		observe = 2 * time.Second
 	}

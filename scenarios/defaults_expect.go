@@ -2,6 +2,8 @@ package scenarios
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -12,8 +14,45 @@ import (
 	"muster/model/run"
 )
 
-// decidable returns the properties for which the scenario's load and plan can give a verdict.
-func (s Scenario) decidable() (properties []verdict.Property) {
+// judgedBy returns a scenario that has its times with the promises of a system, and with its default expectations.
+func (s Scenario) judgedBy(on System) Scenario {
+	s.Promised = slices.DeleteFunc(slices.Clone(verdict.Promisable), func(p verdict.Property) bool {
+		return !slices.Contains(on.Promises, p) || !s.canJudge(p)
+	})
+	if s.open.expect {
+		s.Expect = Expect{}
+		for _, property := range s.decidable(on) {
+			if slices.Contains(on.Promises, property) && !slices.Contains(s.Ignore, property) {
+				s.Expect[property] = verdict.Holds
+			}
+		}
+	}
+	return s
+}
+
+// canJudge reports whether the checker of a property knows enough about the scenario's clients and faults.
+func (s Scenario) canJudge(p verdict.Property) bool {
+	scripts := s.Load.Scripted
+	switch {
+	case s.Applications.Any() || s.Load.Store != "":
+		return false
+	case slices.ContainsFunc(scripts, model.Scripted.Sends): // a request may change any rule of the registry
+		return p == verdict.Answers
+	case p == verdict.Steady:
+		return s.becomesCalm()
+	case p == verdict.Durable:
+		return !facts.MixesKinds(scripts)
+	}
+	return !slices.Contains(ofInstances, p) || !facts.AmbiguousScripts(scripts)
+}
+
+func (s Scenario) expects(property verdict.Property) bool {
+	_, expected := s.Expect[property]
+	return expected
+}
+
+// decidable returns the properties on which the scenario's load and plan are certain to give a verdict.
+func (s Scenario) decidable(on System) (properties []verdict.Property) {
 	if s.Applications.Any() {
 		return s.ofApplications()
 	}
@@ -26,12 +65,11 @@ func (s Scenario) decidable() (properties []verdict.Property) {
 		ephemeral  = observed && (l.EphemeralClients > 0 || l.Variety.Shares())
 		strong     = slices.Contains(l.ReadModesOf(false), model.ReadLinearizable)
 		settles    = observed && end.group
-		heartbeats = l.EphemeralClients > 0 && l.Protocol != model.GRPC && !s.scattersHeartbeats()
-		pushes, _  = s.hasRollCall()
-		subscribed = l.Subscribers+l.Variety.Consumers > 0 || pushes
+		subscribed = l.Subscribers+l.Variety.Consumers > 0 || l.SteadyCalls.Subscribers
 		ambiguous  = facts.AmbiguousScripts(l.Scripted)
-		serverDies = l.Servers > 1 && len(l.Outages) > 0 || l.ProbesInRollCall() && l.Registers(false)
-		departs    = l.Leaving > 0 && l.Stop > 0 || s.showsExpiry()
+		serverDies = l.Servers > 1 && len(l.Outages) > 0
+		expires    = s.showsExpiry(s.settled(on))
+		departs    = l.Leaving > 0 && l.Stop > 0 || expires
 	)
 	for property, decides := range map[verdict.Property]bool{
 		verdict.Running:        true,
@@ -43,15 +81,13 @@ func (s Scenario) decidable() (properties []verdict.Property) {
 		verdict.Converged:      ephemeral && settles,
 		verdict.NoLoss:         ephemeral && end.survivors,
 		verdict.NoGhost:        ephemeral && end.survivors && departs,
-		verdict.Expiry:         ephemeral && settles && end.majority && !end.zoned && s.showsExpiry(),
-		verdict.Kept:           observed && heartbeats && end.survivors && s.firstOnline() > 0,
-		verdict.Spread:         ephemeral && settles && end.reduced && operates && l.EphemeralClients >= 4,
+		verdict.Expiry:         ephemeral && settles && end.majority && !end.zoned && expires,
 		verdict.AsWritten:      observed && end.survivors && (ephemeral || persistent),
 		verdict.Scoped:         observed && (l.Variety.Scopes || l.Variety.Shares()),
 		verdict.Services:       settles && end.majority && l.Variety.Operators > 0,
 		verdict.Pushed:         ephemeral && settles && subscribed && !end.zoned && !end.datagrams,
 		verdict.Available:      observed && end.survivors,
-		verdict.Steady:         observed && s.becomesCalm(),
+		verdict.Steady:         observed && s.becomesCalm() && s.settled(on)+s.quiet()/2 < s.Lasts,
 	} {
 		if decides && (!ambiguous || !slices.Contains(ofInstances, property)) {
 			properties = append(properties, property)
@@ -60,7 +96,15 @@ func (s Scenario) decidable() (properties []verdict.Property) {
 	return properties
 }
 
-// becomesCalm reports whether the run goes on after the cluster has recovered from the last fault.
+// showsExpiry reports whether a silence and the run are long enough for an instance to expire.
+func (s Scenario) showsExpiry(settled time.Duration) bool {
+	hasSteadyDeath := s.Load.SteadyCalls.Deaths && settled+s.steadyExpiry() <= s.Lasts
+	return hasSteadyDeath || slices.ContainsFunc(s.Load.Silences, func(silence model.Silence) bool {
+		return s.expired(silence, settled) <= min(s.Lasts, silence.From+cmp.Or(silence.For, s.Lasts))
+	})
+}
+
+// becomesCalm reports whether the plan undoes all its faults, and leaves no slow links.
 func (s Scenario) becomesCalm() bool {
 	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
@@ -69,27 +113,25 @@ func (s Scenario) becomesCalm() bool {
 			return false
 		}
 	}
-	return !s.isSlowAt(s.Lasts) && s.recovered()+s.Bounds.OrDefaults().Sync+2*s.rarestObservations() < s.Lasts
+	return !s.staysSlow()
 }
 
-// isSlowAt reports whether zones or faults add so much delay at a time that the timeouts of muster's node may expire.
+// staysSlow reports whether zones or faults add so much delay in the end that the timeouts of muster's node may expire.
 // It then loses leaders and forwarded writes without any further fault.
-func (s Scenario) isSlowAt(at time.Duration) bool {
+func (s Scenario) staysSlow() bool {
 	const slow = 100 * time.Millisecond
-	begun := slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return step.At > at })
 	isSlow := func(step Step) bool { return step.Fault.Delay >= slow }
-	return s.Cluster.longestDelay() >= slow || slices.ContainsFunc(begun.InForce(), isSlow)
+	return s.Cluster.longestDelay() >= slow || slices.ContainsFunc(s.Plan.InForce(), isSlow)
 }
 
 // Undecidable returns the properties that a file's default expectations lack only because of its own times, or of the
-// faults that it never undoes. It also says so if the file's faults are too short for a roll call.
-func (s Scenario) Undecidable() (all []run.Omission) {
+// faults that it never undoes. It also says so if the file's faults are too short to show a takeover.
+func (s Scenario) Undecidable(on System) (all []run.Omission) {
 	all = s.idleParameters()
 	if s.IsBuiltIn() || s.Applications.Any() {
 		return all
 	}
-	hasSchedule := s.open.rollCalls || len(s.Load.RollCalls) > 0
-	if why := s.briefFault(); why != "" && hasSchedule && s.expects(verdict.Available) {
+	if why := s.briefFault(); why != "" && s.Load.SteadyCalls.Interval > 0 && s.expects(verdict.Available) {
 		all = append(all, run.Omission{Kind: run.NotChecked, What: "the takeover during a fault", Why: why})
 	}
 	if slices.ContainsFunc(s.Plan, s.waitsInVain) {
@@ -106,9 +148,8 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 	long.open.lasts = true
 	calm := long
 	calm.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool { return !step.Fault.Kind.IsOperation() })
-	s = s.WithDefaultsFor(nil)
-	long = long.WithDefaultsFor(nil)
-	calm = calm.WithDefaultsFor(nil)
+	long = long.Scheduled(on)
+	calm = calm.Scheduled(on)
 	for _, property := range checker.Properties {
 		omission := run.Omission{Kind: run.NotChecked, What: string(property)}
 		switch {
@@ -118,8 +159,6 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 			continue
 		case long.expects(property):
 			omission.Why = "the file's own lasts or load.stop leaves too little time"
-		case property == verdict.Probed && calm.expects(property) && long.outlook().majority:
-			omission.Why = "the run leaves no time to notice the death of a server"
 		case calm.expects(property):
 			omission.Why = "a fault that the plan never undoes keeps the cluster or its clients from settling"
 		default:
@@ -130,32 +169,21 @@ func (s Scenario) Undecidable() (all []run.Omission) {
 	return all
 }
 
-// scattersHeartbeats reports whether a load balancer spreads so few clients over the nodes that no node is likely to
-// get a series of heartbeats from one of them, as verdict.Kept needs.
-func (s Scenario) scattersHeartbeats() bool {
-	balanced := func(kind run.Kind) bool { return kind.Needs(run.NeedsBalancer) }
-	return s.Load.EphemeralClients <= s.Cluster.Nodes && slices.ContainsFunc(s.Plan.Kinds(), balanced)
-}
-
-// firstOnline returns the number of the first ephemeral client whose instances the plan does not leave offline, or 0.
-func (s Scenario) firstOnline() int {
-	offline := map[int]bool{}
-	for _, step := range s.Plan {
-		for _, role := range step.Fault.On {
-			switch number := role.number("e"); {
-			case number > 0 && step.Fault.Kind == run.KindTakeOffline:
-				offline[number] = true
-			case step.Fault.Kind == run.KindBringOnline:
-				delete(offline, number)
-			}
+// briefFault says so if the plan takes nodes away, but never for long enough to show that the others take over.
+func (s Scenario) briefFault() (why string) {
+	needed := s.slowed(s.recovery() + s.Bounds.OrDefaults().Sync)
+	undoneAt := s.undoTimes()
+	for i, step := range s.Plan {
+		lost, _ := s.Cluster.byNodes(step.Fault).loses(s.Cluster.Nodes, s.Bounds.OrDefaults().Sync)
+		if lost == 0 || 2*lost >= s.Cluster.Nodes {
+			continue
 		}
-	}
-	for number := 1; number <= s.Load.EphemeralClients; number++ {
-		if !offline[number] {
-			return number
+		if until, stays := undoneAt(i); stays || until-step.At >= needed {
+			return ""
 		}
+		why = fmt.Sprintf("that needs a fault of %.0f s", math.Ceil(needed.Seconds()))
 	}
-	return 0
+	return why
 }
 
 // exercises reports whether the load attempts enough operations, heartbeats and, if they are needed, linearizable reads
@@ -163,6 +191,9 @@ func (s Scenario) firstOnline() int {
 func (s Scenario) exercises(reads bool) bool {
 	l, needed := s.Load, float64(s.Bounds.OrDefaults().MinOperations)
 	operations := l.OperationsPerSecond * (cmp.Or(l.Stop, s.Lasts) - l.WarmUp).Seconds()
+	if every := l.SteadyCalls.Interval; every > 0 && l.SteadyCalls.From == 0 {
+		operations += float64(s.Cluster.Nodes) * float64(s.Lasts-l.WarmUp) / float64(every)
+	}
 	share := l.ReadShare * float64(l.PersistentClients) / float64(l.PersistentClients+l.EphemeralClients)
 	beating := float64(l.EphemeralClients) * (s.Lasts - l.WarmUp).Seconds()
 	for _, silence := range l.Silences {
@@ -178,8 +209,6 @@ type outlook struct {
 	survivors, group, majority bool
 	// lost is set if some node is not among them.
 	lost bool
-	// reduced is set if a majority runs without the other nodes for so long that instances come and go meanwhile.
-	reduced bool
 	// zoned is set if some clients stay cut off from the majority.
 	zoned bool
 	// datagrams is set if the network keeps disturbing pushes over UDP.
@@ -189,24 +218,17 @@ type outlook struct {
 }
 
 func (s Scenario) outlook() (o outlook) {
-	const longEnough = 30 * time.Second
 	nodes, lost, impaired := s.Cluster.Nodes, 0, false
-	var reducedBy time.Duration // when the first loss of a minority has lasted long enough
 	undoneAt := s.undoTimes()
 	for i, step := range s.Plan {
 		kind := step.Fault.Kind.Fault()
 		if len(kind.UndoneBy) == 0 && !kind.MayCauseExit() {
 			continue
 		}
-		until, stays := undoneAt(i)
+		_, stays := undoneAt(i)
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
-		minority := clean && !kind.MayCauseExit() && out > 0 && 2*out < nodes
-		if !o.reduced && minority && nodes-lost-out > 1 && until-step.At >= longEnough {
-			o.reduced, reducedBy = true, step.At+longEnough
-		}
 		if stays || kind.Stays() {
 			lost, impaired = lost+out, impaired || !clean
-			o.reduced = o.reduced && (nodes-lost > 1 || step.At >= reducedBy) // a lone node has no peer to tell
 			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
 			o.zoned = o.zoned || kind.Split == run.SplitZone || kind.Cuts() && betweenZones ||
 				step.Fault.namesWorkload() && kind.Family != run.ClockFamily

@@ -186,7 +186,7 @@ func TestCompleteFilesGetNoDefaults(t *testing.T) {
 	s := filled(t, `{name: own, claim: It works., profiles: [nacos2], cluster: {nodes: 3}, lasts: 1m,
   expect: {durable: holds}, load: {persistent_clients: 1, persistent_services: 1, timeout: 1s}}`)
 	require.Equal(t, model.Load{PersistentClients: 1, PersistentServices: 1, Timeout: time.Second}, s.Load)
-	require.Equal(t, s, s.WithDefaultsFor(func(verdict.Property) bool { return false }))
+	require.Equal(t, s.Text(), s.Scheduled(System{}).Text())
 }
 
 func TestMistakesInShortFiles(t *testing.T) {

@@ -92,7 +92,7 @@ func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 const partialEvery = 5
 
 // partialEnding returns the last steps of such a plan, and nil for any other. Each step restarts the cluster's time to
-// adapt, so the partition is the only fault. It lasts for that bound and a roll call, or else for the whole Draw.
+// adapt, so the partition is the only fault. It lasts for that bound and a visit, or else for the whole Draw.
 func (s Scenario) partialEnding(random *rand.Rand) Plan {
 	if random.IntN(partialEvery) > 0 {
 		return nil
@@ -103,6 +103,6 @@ func (s Scenario) partialEnding(random *rand.Rand) Plan {
 	if !possible {
 		return nil
 	}
-	length := s.slowed(s.recovery()) + rollCallMargin + s.rollCallLength(false)
+	length := s.slowed(s.recovery()) + 3*s.Load.SteadyCalls.Hold
 	return Plan{At(max(d.From, d.Until-length), cut), At(d.Until, Heal())}
 }

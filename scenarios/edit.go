@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 
 	"muster/model/document"
 )
@@ -43,7 +42,7 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 			return s, err
 		}
 	}
-	found, err := decodeDocument(s.File, d, func(edited *Scenario) { *edited = edited.retimed(s, values) })
+	found, err := decodeDocument(s.File, d, func(edited *Scenario) { *edited = edited.retimed(s) })
 	if err != nil {
 		return s, err
 	}
@@ -57,26 +56,12 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 }
 
 // retimed returns an edited scenario of the catalog with the times that follow from its new values.
-func (s Scenario) retimed(before Scenario, values map[string]string) Scenario {
-	paths := slices.Collect(maps.Keys(values))
-	unedited := func(field string) bool {
-		return forAll(paths, func(path string) bool { return !strings.HasPrefix(path, field) })
+func (s Scenario) retimed(before Scenario) Scenario {
+	s.open = before.open
+	if calls := s.Load.SteadyCalls; calls != before.Load.SteadyCalls && calls.Interval > 0 {
+		s = s.WithSteadyCalls(calls)
 	}
-	derived := open{
-		stop: unedited("load.stop"), lasts: unedited("lasts"), rollCalls: unedited("load.roll_calls"),
-		lulls: unedited("load.lulls"),
-	}
-	sameSteps := len(s.Plan) == len(before.Plan)
-	for i := 1; sameSteps && i < len(s.Plan); i++ {
-		sameSteps = s.Plan[i].At == before.Plan[i].At || !before.isHeld(i)
-	}
-	switch {
-	case sameSteps && derived == allTimes:
-		return s.Rescheduled(before)
-	case unedited("plan") && s.Lasts >= before.Lasts:
-		return s
-	}
-	return s.scheduled(derived)
+	return s.Scheduled(OwnNode())
 }
 
 // document returns the text of the scenario, not yet decoded, and the scenario's index in it.

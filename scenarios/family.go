@@ -5,6 +5,9 @@ import (
 	"path"
 	"slices"
 	"time"
+
+	"muster/checker/verdict"
+	"muster/model"
 )
 
 // Family is an entry of the catalog that expands into many short runs, its trials. They are made by rules, and from
@@ -91,6 +94,20 @@ func Families() []Family {
 func (f Family) Entry() Scenario {
 	return withDefaults(Scenario{Name: f.Name, Claim: f.Claim, Source: f.Source, Profiles: bothProfiles})
 }
+
+// newSurvey returns a member whose trials are forked from its run, at the times of its calls. Its load stops at a time,
+// and only rare steady calls follow.
+func newSurvey(s Scenario, stop time.Duration) Scenario {
+	s.Load.Stop = stop
+	s.Load.SteadyCalls = rareCalls
+	s = withDefaults(s)
+	s.Expect = s.Expect.Without(verdict.Probed)
+	s.open.moves = false
+	return s.Scheduled(OwnNode())
+}
+
+// rareCalls are the steady calls of a family, which has too many runs for the usual pace.
+var rareCalls = model.SteadyCalls{Interval: 4 * time.Second}
 
 // Entries returns all of the catalog: its scenarios, and then the entry of each family.
 func Entries() []Scenario { return append(Catalog(), familyEntries()...) }

@@ -51,18 +51,14 @@ func messageSurveys() []Trial {
 		if load.Protocol == model.GRPC {
 			profiles = []Profile{Nacos2}
 		}
-		s := withDefaults(Scenario{
+		return Trial{Scenario: newSurvey(Scenario{
 			Claim:    "The cluster loses nothing " + of + ".",
 			Profiles: profiles,
 			Load:     load,
 			Plan:     append(slices.Clip(plan), At(messagesUntil+lateBy, Heal())),
 			Bounds:   history.Bounds{Converge: tightBounds.Converge, MinOperations: fewOperations},
 			Expect:   expectCorrect.Without(verdict.Expiry).Without(verdict.Scoped),
-		}).WithoutRollCallProbes().scheduled(allTimes)
-		// Each trial repeats the load of its survey, so little but the roll call follows the faults.
-		s.Load.Lulls = []model.Lull{{From: messagesUntil}}
-		s.Load.Stop = messagesUntil + lateBy
-		return Trial{Scenario: s}
+		}, messagesUntil+lateBy)}
 	}
 	// A deadline or a timestamp in a message must not depend on synchronized clocks.
 	skew := Plan{
@@ -127,9 +123,6 @@ func atEachMessage(survey Scenario, sites []Site) (trials []Trial) {
 	from := survey.Plan[0].At
 	until := survey.Plan[len(survey.Plan)-1].At - lateBy
 	isTried := func(at time.Duration) bool { return from < at && at < until }
-	if len(survey.Load.RollCalls) > 0 {
-		survey.Lasts = min(survey.Lasts, survey.finalRollCall().From+survey.rollCallLength(false))
-	}
 	tried := map[string]Site{}
 	for _, site := range sites {
 		isMessage := Parameters{Call: site.Call}.Message() != ""

@@ -36,9 +36,9 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Cluster:  Nodes(pairNodes),
 		Load: model.Load{
 			EphemeralClients: 3, PersistentClients: 4, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
-			OperationsPerSecond: 8, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+			OperationsPerSecond: 4, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
 			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
-			RandomPhases: true, WarmUp: warmUp, Stop: stop, Lulls: lullsBetween(plan),
+			RandomPhases: true, WarmUp: warmUp, Stop: stop,
 			Scripted: scripts, Silences: []model.Silence{silence},
 			Servers: 4, Outages: []model.Outage{
 				{Server: 3, From: rounds[0].lastTime() + soon}, // when all faults of the first round have begun
@@ -52,6 +52,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Expect: expectCorrect.With(Expect{verdict.Probed: verdict.Holds}),
 	}
 	s.Cluster.StartWithin = s.defaultStartWithin()
+	s.open.moves = true
 	return s
 }
 
@@ -92,28 +93,16 @@ func withAllFeatures(s Scenario, timing Timing) Scenario {
 	v.Repeats = true
 	v.SmallChanges = true
 	s.Plan = append(s.Plan, At(s.Load.Stop, Restart(Victims))) // a leak shows only without faults
-	s.Load.Lulls = append(s.Load.Lulls, model.Lull{From: s.Load.Stop, For: timing.Converge - pairWatch})
 	s.Load.Stop += timing.Converge + pairWatch
 	v.CanaryAt = s.Load.Stop
 	// The other clients have left the restarted node, and may never try it again.
-	s.Load.RollCalls = []model.RollCall{{From: s.Load.Stop - pairWatch + rollCallMargin, Wait: s.rollCallWait()}}
-	s.Lasts = s.finalRollCall().From + s.rollCallLength(false)
+	s = s.WithSteadyCalls(model.SteadyCalls{Interval: rareCalls.Interval, From: s.Load.Stop - pairWatch})
+	s.open.lasts = true
+	s.open.derived.lasts = s.Lasts
 	s.Expect = s.Expect.With(Expect{
 		verdict.Services: verdict.Holds, verdict.Released: verdict.Holds, verdict.Unblocked: verdict.Holds,
 	})
-	return s
-}
-
-// lullsBetween returns lulls for the times at which no step is near.
-func lullsBetween(plan Plan) (lulls []model.Lull) {
-	const lead, busy, shortest = 2 * time.Second, 3 * time.Second, 8 * time.Second
-	for i, next := range plan[1:] {
-		from := plan[i].At + busy
-		if length := next.At - lead - from; length >= shortest {
-			lulls = append(lulls, model.Lull{From: from, For: length})
-		}
-	}
-	return lulls
+	return s.Scheduled(OwnNode())
 }
 
 // scriptedService is the service of the scripts. It has no subscribers, who would each get its long list.

@@ -16,7 +16,7 @@ import (
 
 // A trial adds its steps to those of its survey, and ends with it:
 //
-//	survey   warm-up |-- steps --|<- afterSteps ->|<- bound ->| roll call
+//	survey   warm-up |-- steps --|<- afterSteps ->|<- bound ->| steady calls
 //	         |<------- its calls are tried ------>|
 //	trial                  fault | restart
 const (
@@ -56,10 +56,10 @@ func diskSurveys() []Trial {
 	}
 }
 
-// diskSurvey returns a survey with a light load of persistent instances, which pauses once the calls have been tried.
+// diskSurvey returns a survey with a light load of persistent instances, which stops once the calls have been tried.
 func diskSurvey(of string, plan ...Step) Trial {
 	triedUntil := plan[len(plan)-1].At + afterSteps
-	s := withDefaults(Scenario{
+	s := newSurvey(Scenario{
 		Claim:    "The cluster loses nothing in " + of + ".",
 		Profiles: bothProfiles,
 		Load: model.Load{
@@ -76,9 +76,9 @@ func diskSurvey(of string, plan ...Step) Trial {
 			verdict.Linearizable: verdict.Holds, verdict.Durable: verdict.Holds, verdict.AsWritten: verdict.Holds,
 			verdict.Available: verdict.Holds, verdict.Exercised: verdict.Holds,
 		},
-	}).WithoutRollCallProbes()
+	}, triedUntil)
 	s.Plan = plan
-	s.Load.Lulls = []model.Lull{{From: triedUntil}}
+	s.open.lasts = false
 	s.Cluster.StartWithin = 0 // a fault cannot wait for a call of a node that has not started
 	return Trial{Scenario: s}
 }

@@ -27,7 +27,7 @@ func played(t *testing.T, s Scenario, seed uint64, script ...scripted) (*fakeSta
 	return stage, plan.Injections
 }
 
-// Defaults, roll calls and timers then follow as well.
+// Defaults, steady calls and timers then follow as well.
 func TestForMeansTheStepThatUndoesEachKind(t *testing.T) {
 	slow.Test(t, "it reads several files for each kind")
 	for _, kind := range run.Kinds() {

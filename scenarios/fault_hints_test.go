@@ -89,7 +89,7 @@ func TestOneMessageHasEachMistakeAndWhatIsRight(t *testing.T) {
 }
 
 func TestParametersThatFilesCouldAlwaysHaveStayValid(t *testing.T) {
-	require.Contains(t, filled(t, planOf("15s kill, on: [n1], delay: 5s")).Undecidable(),
+	require.Contains(t, filled(t, planOf("15s kill, on: [n1], delay: 5s")).Undecidable(OwnNode()),
 		run.Omission{Kind: run.NotApplied, What: "delay of step 1", Why: "kill takes no delay"})
 }
 

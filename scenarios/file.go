@@ -32,7 +32,7 @@ var unreserved = []string{
 // "at_ns": 15000000000.
 //
 // A file needs only a plan, a draw or a load. Unless it sets all of name, claim, profiles, cluster.nodes, load.timeout,
-// lasts and expect, the fields that it omits get defaults; see also [Scenario.WithDefaultsFor].
+// lasts and expect, the fields that it omits get defaults; see also [Scenario.Scheduled].
 //
 // Names must differ from the catalog's, so that runs and figures are not mixed up. Errors name the line, the column and
 // the field.
@@ -131,7 +131,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 			}
 			continue
 		}
-		if retime != nil && path == "" && !s.Applications.Any() {
+		if retime != nil && path == "" {
 			retime(s)
 		}
 		s.locateApplications(path)
@@ -206,11 +206,19 @@ func (s *Scenario) derive(given func(field string) bool, isComplete bool) []prob
 		s.writtenPlan = s.Plan
 		s.Plan = s.inTurns().expanded()
 	}
-	if beyond := s.limitProblems(); len(beyond) > 0 || isComplete {
+	if beyond := s.limitProblems(); len(beyond) > 0 {
 		return beyond
 	}
-	s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool { return !given("bounds." + name) })
-	s.fillDefaults(given)
+	s.Load = s.Load.Migrated()
+	if !isComplete {
+		s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool { return !given("bounds." + name) })
+		s.fillDefaults(given)
+	}
+	isOff := given("load.steady_calls.interval") && s.Load.SteadyCalls.Interval == 0
+	if given("load.steady_calls") && !given("load.steady_calls.hold") && !isOff {
+		*s = s.WithSteadyCalls(s.Load.SteadyCalls)
+	}
+	*s = s.Scheduled(OwnNode())
 	if longest := time.Duration(longestRun); s.Lasts > longest {
 		return []problem{{"lasts", fmt.Errorf("the file's times and bounds need a run of %s, but the longest run "+
 			"lasts %s; shorten them", inDays(s.Lasts), inDays(longest))}}

@@ -91,7 +91,7 @@ func (r *records) recountCalls(t *testing.T, harms []saidHarm) {
 		certain, possible := make([]int, len(ofRow)), make([]int, len(ofRow))
 		slowest := make([][]time.Duration, len(ofRow))
 		for _, o := range calls {
-			if !failedOrHung(o) || isOfMuster(o) {
+			if !failedOrHung(o) {
 				continue
 			}
 			var around []int
@@ -159,7 +159,7 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 	toTheEnd := h.to == r.Run.Lasted
 	var begins, ends, hasLength bool
 	for _, o := range r.operations {
-		isOfSeries := isOfMuster(o) == (len(h.counts) == 0) && slices.Contains(h.place, nodeOf(o))
+		isOfSeries := slices.Contains(h.place, nodeOf(o))
 		if isOfHarm := isOfSeries || h.kind == account.Stopped; !isOfHarm || r.rowOf(o).Path != h.path {
 			continue
 		}
@@ -182,11 +182,6 @@ func (r *records) recountTimes(t *testing.T, h saidHarm) {
 
 func nodeOf(o model.Operation) string { return cmp.Or(o.Completed.Node, o.Invoked.Node) }
 
-func isOfMuster(o model.Operation) bool {
-	names := o.Invoked.Client + o.Invoked.Service.Name
-	return o.Invoked.Call == model.Observe || strings.Contains(names, model.RollCallPrefix)
-}
-
 func failedOrHung(o model.Operation) bool {
 	return !succeeded(o) || o.Completed.T-o.Invoked.T >= time.Second
 }
@@ -206,7 +201,7 @@ func (r *records) recountLists(t *testing.T, harms []saidHarm, table *account.Ta
 		hasLength := false
 		instances := map[namedInstance]bool{}
 		for _, s := range stretches {
-			if s.isIn(h) && s.isOfMuster() == (h.counts["instance"] == 0) {
+			if s.isIn(h) {
 				// muster divides the old values of an ephemeral instance by the first change that they lack.
 				isPart := s.isUnsure && h.length < s.to-s.from
 				hasLength = hasLength || isPart || (s.to-s.from-h.length).Abs() <= onePoll
@@ -226,16 +221,14 @@ func (r *records) recountLists(t *testing.T, harms []saidHarm, table *account.Ta
 		for _, cell := range c.Cells {
 			if f := cell.Flawed; f != nil {
 				h := saidHarm{text: "a cell", kind: f.Flaw, place: c.Nodes, length: f.Whole, from: c.From, to: c.To}
-				if !f.OfRollCall {
-					h.counts = map[string]int{"instance": f.Instances}
-				}
+				h.counts = map[string]int{"instance": f.Instances}
 				check(h)
 			}
 		}
 	}
 	certain := map[string]map[namedInstance]bool{}
 	for _, s := range stretches {
-		if min(s.to-s.from, s.behind) <= r.Bounds.Sync+onePoll || s.isOfMuster() || s.isUnsure {
+		if min(s.to-s.from, s.behind) <= r.Bounds.Sync+onePoll || s.isUnsure {
 			continue
 		}
 		around := slices.DeleteFunc(slices.Clone(ofLists), func(h saidHarm) bool { return !s.isIn(h) })
@@ -256,8 +249,4 @@ func (r *records) recountLists(t *testing.T, harms []saidHarm, table *account.Ta
 func (s wrongStretch) isIn(h saidHarm) bool {
 	isThere := slices.Contains(h.place, s.holder) || strings.Contains(h.place[0], " subscriber")
 	return isThere && kindsOfFlaws[s.how] == h.kind && h.from-rounding <= s.to && s.from <= h.to+rounding
-}
-
-func (s wrongStretch) isOfMuster() bool {
-	return strings.Contains(s.id.service.Name, model.RollCallPrefix)
 }

@@ -21,25 +21,25 @@ import (
 // longestAwaitedTimer is the longest timer for whose end a run is made longer. No system's default is longer.
 const longestAwaitedTimer = 20 * time.Minute
 
-// OutlastingTimers returns the scenario with a length that outlasts the clients' lease and a system's timers, as far as
-// its faults start them. restart is how long a node takes to boot. The length stays if the scenario sets it. The
-// omissions name each timer that is started, and say whether its effect may still come.
-func (s Scenario) OutlastingTimers(timers []run.Timer, restart time.Duration) (_ Scenario, omitted []run.Omission) {
-	if s.Cluster.AsNacos {
-		restart = max(restart, facts.NacosRestart)
-	}
-	started := s.startedTimers(timers, restart)
-	for _, t := range started {
-		longer := s.outlasting(t)
-		if s.open.lasts && t.Length <= longestAwaitedTimer && longer.CheckSize() == nil {
+// outlastingTimers returns a file with a length that outlasts the clients' lease and a system's timers, as far as its
+// faults start them.
+func (s Scenario) outlastingTimers(on System) Scenario {
+	for _, t := range s.startedTimers(on) {
+		if longer := s.outlasting(t); !s.IsBuiltIn() && t.Length <= longestAwaitedTimer && longer.CheckSize() == nil {
 			s = longer
 		}
 	}
+	return s
+}
+
+// TimerOmissions names each timer that the faults of a scheduled scenario start, and says whether its effect may still
+// come.
+func (s Scenario) TimerOmissions(on System) (omitted []run.Omission) {
 	// Nobody has chosen the length of such a run, or relies on a figure of it.
 	isOfMuster := s.IsBuiltIn() || s.IsReproducer()
 	keepsLength := isOfMuster && !s.HasObjectives()
 	isQuiet := keepsLength
-	for _, t := range started {
+	for _, t := range s.startedTimers(on) {
 		o := run.Omission{Kind: run.MayCome, What: t.String(), Why: s.whyUnseen(t), Due: t.due, OfDefault: isQuiet}
 		if t.Shorter != "" {
 			o.Shorter = t.Setting + "=" + t.Shorter
@@ -58,7 +58,7 @@ func (s Scenario) OutlastingTimers(timers []run.Timer, restart time.Duration) (_
 		}
 		omitted = append(omitted, o)
 	}
-	return s, omitted
+	return omitted
 }
 
 // startedTimer is a timer that a fault starts.
@@ -77,9 +77,13 @@ func (t startedTimer) String() string {
 	return text
 }
 
-// startedTimers returns those of some timers, and the lease, that the faults start. The latest comes first, and stands
+// startedTimers returns those of a system's timers, and the lease, that the faults start. The latest comes first, and stands
 // for all that have its effect.
-func (s Scenario) startedTimers(timers []run.Timer, restart time.Duration) []startedTimer {
+func (s Scenario) startedTimers(on System) []startedTimer {
+	timers, restart := on.Timers, on.Boot
+	if s.Cluster.AsNacos {
+		restart = max(restart, facts.NacosRestart)
+	}
 	var started []startedTimer
 	for i, timer := range append(slices.Clip(timers), s.leaseTimer()) {
 		starts, isStarted := s.timerStarts(timer, restart)
@@ -89,7 +93,7 @@ func (s Scenario) startedTimers(timers []run.Timer, restart time.Duration) []sta
 		started = append(started, startedTimer{
 			Timer: timer, isLease: i == len(timers),
 			due:  starts.From + timer.Length - s.recovery(), // it may run from a message before the fault
-			seen: starts.To + timer.Length + s.rollCallWait(),
+			seen: starts.To + timer.Length + s.slowed(s.Bounds.OrDefaults().Sync) + 2*s.Load.ObserveInterval,
 		})
 	}
 	slices.SortStableFunc(started, func(a, b startedTimer) int { return cmp.Compare(b.seen, a.seen) })
@@ -125,52 +129,19 @@ func (s Scenario) leaseTimer() (lease run.Timer) {
 
 // whyUnseen says why the run cannot show a timer's effect, and which change would. It is empty if the run shows it.
 func (s Scenario) whyUnseen(t startedTimer) string {
-	endsEarly := s.Lasts < t.seen
-	stopsEarly := 0 < s.Load.Stop && s.Load.Stop < t.seen && s.objectivesNeedCalls()
-	if !endsEarly && !stopsEarly {
+	if s.Lasts >= t.seen {
 		return ""
 	}
-	what, at := "the run ends", s.Lasts
-	if !endsEarly {
-		what, at = "the clients stop", s.Load.Stop
-	}
-	why := fmt.Sprintf("%s %s after the last step", what, words.Bound(max(at-s.lastFault(), 0).Round(time.Second)))
-
-	free := s
-	free.open.stop = true
-	enough := free.outlasting(t)
+	why := fmt.Sprintf("the run ends %s after the last step", words.Bound(max(s.Lasts-s.lastFault(), 0).Round(time.Second)))
+	enough := s.outlasting(t)
 	if enough.CheckSize() != nil {
 		return why + "; with this load, a run that shows it would be too large"
 	}
-	var edits []string
-	set := func(field string, value time.Duration) {
-		edits = append(edits, fmt.Sprintf("%s to %ds", field, (value+time.Second-1)/time.Second))
-	}
-	if enough.Lasts > s.Lasts {
-		set("lasts", enough.Lasts)
-	}
-	followsLasts := s.open.stop && len(edits) > 0
-	if stopsEarly && !followsLasts {
-		set("load.stop", enough.Load.Stop)
-	}
-	return why + "; to see that, set " + words.ListOf(edits)
+	return fmt.Sprintf("%s; to see that, set lasts to %ds", why, (enough.Lasts+time.Second-1)/time.Second)
 }
 
-// objectivesNeedCalls reports whether an objective can be missed only while muster's clients call.
-func (s Scenario) objectivesNeedCalls() bool {
-	o := s.loosestObjectives()
-	ofCalls := o.FailedCalls != nil || cmp.Or(o.WriteOutage, o.ReadOutage, o.ChangeDelay) != nil
-	return ofCalls && !s.Applications.Any()
-}
-
-// outlasting returns the scenario with the time to see a timer's effect, and for the clients to repair it. They keep
-// calling until then if an objective depends on that, unless the file says when they stop.
+// outlasting returns the scenario with the time to see a timer's effect, and for the clients to repair it.
 func (s Scenario) outlasting(t startedTimer) Scenario {
-	end := t.seen + s.recovery()
-	if s.objectivesNeedCalls() && s.open.stop && s.Load.Stop > 0 {
-		s.Load.Stop = max(s.Load.Stop, end)
-		end += s.quiet()
-	}
-	s.Lasts = max(s.Lasts, end)
+	s.Lasts = max(s.Lasts, t.seen+s.recovery())
 	return s
 }

@@ -58,8 +58,7 @@ func TestOver(t *testing.T) {
 	for _, name := range []string{"power-cut", "lying-disks"} {
 		all, err := Find(name)
 		require.NoError(t, err)
-		require.Contains(t, all.Over(model.GRPC).Expect, verdict.NoGhost, "the roll call deregisters")
-		require.NotContains(t, all.WithoutRollCalls().Over(model.GRPC).Expect, verdict.NoGhost)
+		require.Contains(t, all.Over(model.GRPC).Expect, verdict.NoGhost, "the steady visitors deregister")
 	}
 	require.Contains(t, killed.Over(model.GRPC).Expect, verdict.NoGhost)
 }

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"math/bits"
@@ -24,10 +25,20 @@ const shortPeriod = 5 * time.Second
 // must repeat one run, so it gets none of the defaults for objectives.
 func (s Scenario) IsReproducer() bool { return !s.open.any && s.Seed != nil }
 
-// WithPhases returns a scenario with objectives with a ShiftWithin for a system whose longest periodic task has a
-// period, which may be 0. If the seeds cannot move its plan, the omission says why.
-func (s Scenario) WithPhases(period time.Duration) (_ Scenario, omitted []run.Omission) {
-	if !s.HasObjectives() {
+// WithPhases returns a scenario that has objectives, or is from the catalog, with a ShiftWithin that covers the periodic
+// tasks of a system. If the seeds cannot move the plan of one with objectives, the omission says why.
+func (s Scenario) WithPhases(on System) (_ Scenario, omitted []run.Omission) {
+	period := roundUp(max(on.Period, shortPeriod), shortPeriod)
+	hasFaults := len(s.Plan) > 0 || s.Draw != nil
+	switch {
+	case on.IsRunning: // its tasks have no known phase
+		return s, nil
+	case s.HasObjectives():
+	case s.open.moves && hasFaults && s.Shift == nil && !s.Applications.Any():
+		// A task that muster does not know, and that is too rare for the bound, then comes late with half of the seeds.
+		s.ShiftWithin = cmp.Or(s.ShiftWithin, roundUp(2*s.Bounds.OrDefaults().Converge, period))
+		return s, nil
+	default:
 		return s, nil
 	}
 	var why string
@@ -43,13 +54,15 @@ func (s Scenario) WithPhases(period time.Duration) (_ Scenario, omitted []run.Om
 	case s.IsReproducer():
 		why = "a complete file with a seed repeats one run; remove the seed"
 	default:
-		s.ShiftWithin = max(shortPeriod, (period+shortPeriod-1)/shortPeriod*shortPeriod)
+		s.ShiftWithin = period
 	}
 	if why == "" {
 		return s, nil
 	}
 	return s, []run.Omission{{Kind: run.NotTried, What: "other moments for the plan", Why: why}}
 }
+
+func roundUp(t, unit time.Duration) time.Duration { return (t + unit - 1) / unit * unit }
 
 // shiftProblems returns what is wrong with Shift and ShiftWithin.
 func (s Scenario) shiftProblems() []problem {
@@ -73,6 +86,9 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 		return s, nil
 	}
 	position := positionOf(seed)
+	if s.IsBuiltIn() && s.Shift == nil && !s.HasObjectives() {
+		return s.movedTo(position), nil
+	}
 	var shift time.Duration
 	reference := s.Load.WarmUp // the time against which heartbeats get their phase
 	if first, exists := s.firstEvent(); s.Shift != nil {
@@ -92,10 +108,24 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 		offset := reference + fractionOf(l.BeatInterval, factor*position)
 		l.HeartbeatPhase = l.BeatInterval - modulo(-offset, l.BeatInterval) // never 0
 	}
-	s = s.delayed(shift)
+	s = s.Delayed(s.Load.WarmUp, shift)
 	s.Shift = new(time.Duration(0))
 	s.ShiftWithin = 0
 	return s, phase
+}
+
+// movedTo returns a scenario of the catalog with its faults at a position in ShiftWithin. At 0 they stay. A last fault
+// that outlasts its bound also becomes longer, because it may start a periodic task itself. With these two factors, eight
+// seeds spread its end evenly over ShiftWithin, and over each third of that.
+func (s Scenario) movedTo(position float64) Scenario {
+	last := len(s.Plan) - 1
+	if last > 0 && s.Plan[last].Fault.Kind.Ends() && s.Plan[last].At-s.Plan[last-1].end() > s.recovery() {
+		s = s.Delayed(s.Plan[last].At, fractionOf(s.ShiftWithin/3, math.Mod(2*position, 1)))
+	}
+	s = s.Delayed(s.Load.WarmUp, offsetIn(s.ShiftWithin, position))
+	s.ShiftWithin = 0
+	s.open.moves = false
+	return s
 }
 
 // positionOf returns a number from 0 to below 1 for a seed. Seeds from 1 give 0, 1/2, 1/4, 3/4, 1/8 and so on. Any
@@ -142,61 +172,44 @@ func (s Scenario) firstEvent() (first time.Duration, exists bool) {
 			return step.At, true
 		}
 	}
-	for _, t := range s.loadEvents() {
-		isEarlier := !exists || *t < first
-		if s.moves(*t) && isEarlier {
-			first = *t
+	events := s.Load
+	events.WarmUp = 0
+	events.Stop = 0
+	events.Moved(func(t time.Duration) time.Duration {
+		if isEarlier := !exists || t < first; s.moves(t) && isEarlier {
+			first = t
 			exists = true
 		}
-	}
+		return t
+	})
 	return first, exists
 }
 
-// loadEvents returns the times at which the load makes a client act differently. It first copies the lists that have
-// them, so that the caller may change them.
-func (s *Scenario) loadEvents() []*time.Duration {
-	l := &s.Load
-	times := []*time.Duration{
-		&l.Variety.CanaryAt, &l.Variety.QuietFrom, &l.StoreFeatures.RemoveAt, &l.StoreFeatures.LoginsAt,
-	}
-	l.Silences = slices.Clone(l.Silences)
-	for i := range l.Silences {
-		times = append(times, &l.Silences[i].From)
-	}
-	l.Outages = slices.Clone(l.Outages)
-	for i := range l.Outages {
-		times = append(times, &l.Outages[i].From)
-	}
-	l.Scripted = slices.Clone(l.Scripted)
-	for i := range l.Scripted {
-		actions := slices.Clone(l.Scripted[i].Actions)
-		l.Scripted[i].Actions = actions
-		for j := range actions {
-			times = append(times, &actions[j].At, &actions[j].Until)
+// Delayed returns the scenario with all from a moment on later by a time, except for the end of the warm-up.
+func (s Scenario) Delayed(from, by time.Duration) Scenario {
+	warmUp := s.Load.WarmUp
+	s = s.Moved(func(t time.Duration) time.Duration {
+		if t > 0 && t >= from {
+			return t + by
 		}
-	}
-	return times
+		return t
+	})
+	s.Load.WarmUp = warmUp
+	return s
 }
 
-// delayed returns the scenario with all that follows the warm-up later by a time.
-func (s Scenario) delayed(by time.Duration) Scenario {
-	times := append(s.loadEvents(), &s.Load.Stop, &s.Lasts)
+// Moved returns the scenario with each of its moments replaced; see [model.Load.Moved]. Unset times stay unset.
+func (s Scenario) Moved(to func(time.Duration) time.Duration) Scenario {
+	s.Load = s.Load.Moved(to)
 	s.Plan = slices.Clone(s.Plan)
-	for i := range s.Plan {
-		times = append(times, &s.Plan[i].At)
+	for i, step := range s.Plan {
+		s.Plan[i].At = to(step.At)
 	}
-	s.Load.RollCalls = slices.Clone(s.Load.RollCalls)
-	for i := range s.Load.RollCalls {
-		times = append(times, &s.Load.RollCalls[i].From)
-	}
-	s.Load.Lulls = slices.Clone(s.Load.Lulls)
-	for i := range s.Load.Lulls {
-		times = append(times, &s.Load.Lulls[i].From)
-	}
-	for _, t := range times {
-		if s.moves(*t) {
-			*t += by
-		}
+	last := &s.open.derived
+	for _, moment := range []*time.Duration{
+		&s.Lasts, &last.lasts, &last.stop, &last.held, &last.steady.From, &s.open.writtenSteady.From,
+	} {
+		*moment = to(*moment)
 	}
 	return s
 }

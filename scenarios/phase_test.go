@@ -38,7 +38,7 @@ objectives: {live_missing: 0s}
 }
 
 func phased(s scenarios.Scenario, period time.Duration) scenarios.Scenario {
-	s, _ = s.WithPhases(period)
+	s, _ = s.WithPhases(scenarios.System{Period: period})
 	return s
 }
 
@@ -77,6 +77,30 @@ func TestEightSeedsCoverEveryPeriod(t *testing.T) {
 	}
 }
 
+func TestEightSeedsMoveBothEndsOfTheCatalogsFaults(t *testing.T) {
+	const period = 10 * time.Second
+	for _, written := range scenarios.Catalog() {
+		last := len(written.Plan) - 1
+		if last < 0 || written.Plan[0].At < written.Load.WarmUp {
+			continue
+		}
+		s := phased(written, period)
+		var starts, ends []time.Duration
+		for seed := uint64(1); seed <= run.Phases; seed++ {
+			drawn := resolved(t, s, seed).Scenario()
+			starts = append(starts, drawn.Plan[0].At)
+			ends = append(ends, drawn.Plan[last].At)
+			assert.Equal(t, written.Lasts-written.Plan[last].At, drawn.Lasts-drawn.Plan[last].At, s.Name)
+			assert.Equal(t, drawn.Plan, resolved(t, phased(drawn, period), seed+1).Scenario().Plan, "it moves once")
+		}
+		assert.Equal(t, written.Plan[0].At, starts[0], s.Name)
+		assert.GreaterOrEqual(t, s.ShiftWithin, 2*s.Bounds.OrDefaults().Converge, s.Name)
+		assert.LessOrEqual(t, widestGap(starts, period), 2*period/run.Phases+period/20, s.Name)
+		assert.LessOrEqual(t, widestGap(ends, period), 3*period/run.Phases, s.Name)
+		assert.LessOrEqual(t, widestGap(ends, s.ShiftWithin), 2*s.ShiftWithin/run.Phases, s.Name)
+	}
+}
+
 func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 	const period = 10 * time.Second
 	for seed := range uint64(12) {
@@ -90,7 +114,6 @@ func TestThePhaseDoesNotDependOnTheWrittenTime(t *testing.T) {
 			assert.True(t, 0 <= shift && shift < period, "the shift is %v", shift)
 			assert.Equal(t, written.Plan[1].At+shift, drawn.Plan[1].At)
 			assert.Equal(t, written.Load.Silences[0].From+shift, drawn.Load.Silences[0].From)
-			assert.Equal(t, written.Load.RollCalls[0].From+shift, drawn.Load.RollCalls[0].From)
 			assert.Equal(t, written.Load.Stop+shift, drawn.Load.Stop)
 			assert.Equal(t, written.Lasts+shift, drawn.Lasts)
 			assert.Equal(t, at, written.Plan[0].At, "the original must not change")
@@ -121,7 +144,7 @@ func TestWhichPlansMove(t *testing.T) {
 		"a lasting early fault":   {early + "{kind: kill, on: [any]}}]", []float64{0, 32.5}},
 		"a fault of a cold start": {early + "{kind: heal}}]", []float64{0, 30}},
 	} {
-		s, untried := readText(t, c.text).WithPhases(0)
+		s, untried := readText(t, c.text).WithPhases(scenarios.System{})
 		staysFixed := s.ShiftWithin == 0 && name != "without objectives"
 		assert.Equal(t, staysFixed, len(untried) == 1, "whether %s says that its plan stays", name)
 		var times []float64
@@ -141,13 +164,12 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		text         string
 		timer        time.Duration
 		outlasts     time.Duration // 0: the run stays as it is
-		keepsCalls   bool
 		mayStillCome string
 	}{
 		"the system's timer": {text: kill + missing, timer: timer, outlasts: timer},
 		"a long lease":       {text: kill + missing + "load: {lease: 8m}", timer: timer, outlasts: 8 * time.Minute},
-		"an outage":          {text: kill + outage, timer: timer, outlasts: timer, keepsCalls: true},
-		"an early stop":      {text: kill + outage + stop, timer: timer, outlasts: timer, mayStillCome: effect},
+		"an outage":          {text: kill + outage, timer: timer, outlasts: timer},
+		"an early stop":      {text: kill + outage + stop, timer: timer, outlasts: timer},
 		"no objectives":      {text: kill, timer: timer, outlasts: timer},
 		"no fault":           {text: missing + "plan: []", timer: timer},
 		"a long own length":  {text: kill + missing + "lasts: 4m", timer: timer},
@@ -157,15 +179,16 @@ func TestARunOutlastsTheTimersOfItsFaults(t *testing.T) {
 		},
 	} {
 		before := readText(t, c.text)
-		timers := []run.Timer{{Length: c.timer, Effect: effect, StartedBy: run.AnyOutage}}
-		after, omitted := before.OutlastingTimers(timers, 0)
+		on := scenarios.OwnNode()
+		on.Timers = []run.Timer{{Length: c.timer, Effect: effect, StartedBy: run.AnyOutage}}
+		after := before.Scheduled(on)
+		omitted := after.TimerOmissions(on)
 		if c.outlasts == 0 {
 			assert.Equal(t, before.Lasts, after.Lasts, name)
 		} else {
 			assert.Greater(t, after.Lasts, 30*time.Second+c.outlasts, name)
 			assert.Less(t, after.Lasts, 2*time.Minute+c.outlasts, name)
 		}
-		assert.Equal(t, c.keepsCalls, after.Load.Stop > before.Load.Stop, name)
 		omitted = slices.DeleteFunc(omitted, func(o run.Omission) bool { return o.OfDefault })
 		if c.mayStillCome == "" {
 			assert.Empty(t, omitted, name)

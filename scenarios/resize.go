@@ -13,12 +13,11 @@ func (s Scenario) Enlarged(nodes int) Scenario {
 	if !s.IsBuiltIn() || nodes <= written {
 		return s
 	}
-	if !s.isRolling() {
-		larger := s
-		larger.Cluster.Nodes = nodes
-		return larger.Rescheduled(s)
-	}
+	isRolling := s.isRolling()
 	s.Cluster.Nodes = nodes
+	if !isRolling {
+		return s.Scheduled(OwnNode())
+	}
 	end := 2 * written
 	turn := s.Plan[end-2 : end]
 	period := turn[0].At - s.Plan[end-4].At
@@ -31,7 +30,7 @@ func (s Scenario) Enlarged(nodes int) Scenario {
 		plan = append(plan, turn...)
 	}
 	s.Plan = plan
-	return s.scheduled(allTimes)
+	return s.Scheduled(OwnNode())
 }
 
 // isRolling reports whether the plan stops and starts each of several nodes in turn.

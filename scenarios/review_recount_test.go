@@ -96,7 +96,7 @@ func (r *records) longestStretch(
 	for id := range r.writes {
 		held := map[string][]heldList{}
 		for _, l := range r.lists {
-			if l.service == id.service && id.ephemeral && !model.OfRollCall("", id.service) && r.isIn(zone, l.holder) {
+			if l.service == id.service && id.ephemeral && !id.service.IsSteady() && r.isIn(zone, l.holder) {
 				held[l.holder] = append(held[l.holder], l)
 			}
 		}
@@ -133,7 +133,7 @@ func (r *records) registeredSince(id namedInstance, at time.Duration) (since tim
 func (r *records) deadListed(zone string) (longest time.Duration) {
 	for id, writes := range r.writes {
 		for _, l := range r.lists {
-			if l.service != id.service || model.OfRollCall("", id.service) || !r.isIn(zone, l.holder) {
+			if l.service != id.service || id.service.IsSteady() || !r.isIn(zone, l.holder) {
 				continue
 			}
 			switch flaw, since := r.presence(id, l); flaw {
@@ -180,7 +180,7 @@ func (r *records) writeOutage(zone string) (longest time.Duration) {
 	}
 	for _, path := range []account.Path{account.Raft, account.Distro} {
 		calls := slices.DeleteFunc(slices.Clone(r.operations), func(o model.Operation) bool {
-			isCounted := succeeded(o) || !isOfMuster(o)
+			isCounted := o.Invoked.Call != model.Observe && !model.IsPinned(o.Invoked.Client)
 			isWrite := r.rowOf(o) == account.Row{Path: path, Use: account.Writes}
 			return !isWrite || !isCounted || !r.isIn(zone, o.Invoked.Client)
 		})

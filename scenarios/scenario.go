@@ -61,9 +61,11 @@ type Scenario struct {
 	ShiftWithin time.Duration  `json:"shift_within_ns,omitempty"`
 	// Lasts is the run's length in true time.
 	Lasts time.Duration `json:"lasts_ns" also:"duration"`
-	// Expect holds the expected verdicts. Of the other properties, only the safety checks that apply are judged.
+	// Expect holds the expected verdicts. These must be decided.
 	Expect Expect `json:"expect" example:"{linearizable: holds}"`
-	// Ignore switches off safety checks that are judged by default: scoped, well-formed or one-leader.
+	// Promised holds the further properties that the run is judged by, as do the safety checks. The schedule sets it.
+	Promised []verdict.Property `json:"promised,omitempty" internal:"true"`
+	// Ignore switches off properties that are judged by default.
 	Ignore []verdict.Property `json:"ignore,omitempty"`
 	// Objectives are limits on what clients experience. A run that exceeds one fails.
 	Objectives measure.Objectives `json:"objectives,omitzero" example:"{write_outage: 5s}"`

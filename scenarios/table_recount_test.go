@@ -35,7 +35,6 @@ func recountTable(t *testing.T, folder run.Folder) {
 			calls := bySide.callsIn(c, cell.Row)
 			recountCell(t, calls, c, cell, where)
 			isNotDrawn := func(o model.Operation) bool { return !result.Figures.Account.Counts(&o) }
-			calls = slices.DeleteFunc(calls, isOfMuster)
 			assert.Len(t, slices.DeleteFunc(calls, isNotDrawn), cell.Calls(), "%s: the plots show other calls", where)
 			compareWithPicture(t, result.Figures, c, cell, where)
 		}
@@ -181,7 +180,7 @@ func recountClients(t *testing.T, calls []model.Operation, c account.Column, cel
 	var slow, failures []time.Duration
 	for _, o := range calls {
 		switch {
-		case isOfMuster(o) || o.Completed.NotRegistered:
+		case o.Completed.NotRegistered:
 		case !succeeded(o) || o.Completed.T > c.To:
 			failures = append(failures, o.Invoked.T, min(o.Completed.T, c.To))
 		case failedOrHung(o):

@@ -20,6 +20,7 @@ const textWidth = 120
 
 // Text formats the scenario as plain JSON for ReadFile, with readable durations, one fault per line and no zero values.
 func (s Scenario) Text() string {
+	s.Promised = nil // reading derives it
 	var lines []string
 	for _, m := range membersOf(reflect.ValueOf(s)) {
 		line := "  " + m.key + ": "

@@ -19,7 +19,6 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	if s.Load.OnlyScripted() {
 		return s
 	}
-	before := s
 	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {
 		s.Bounds = s.Bounds.OfConnections()
 	}
@@ -33,23 +32,11 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 		s.Plan = slices.DeleteFunc(slices.Clone(s.Plan), func(step Step) bool {
 			return step.Fault.Kind.HasOnly(run.AffectsDatagrams)
 		})
-		if slices.ContainsFunc(s.Plan, s.crashesAll) && len(s.Load.RollCalls) == 0 {
-			// After such a crash, a client with a redo of unknown outcome does not deregister in the end. If no client
-			// does, no-ghost has nothing to judge.
-			s.Expect = s.Expect.Without(verdict.NoGhost)
-		}
 	}
 	if protocol == model.GRPC && s.Load.Subscribers == 0 && s.Load.EphemeralServices > 0 {
 		s.Load.Subscribers = subscribersOver
 	}
-	before.Plan = s.Plan
-	return s.Rescheduled(before)
-}
-
-// crashesAll reports whether a step crashes all nodes at once.
-func (s Scenario) crashesAll(step Step) bool {
-	return step.Fault.Kind.HasOnly(run.CutsPower) &&
-		(slices.Contains(step.Fault.On, Others) || len(step.Fault.On) == s.Cluster.Nodes)
+	return s.Scheduled(OwnNode())
 }
 
 // As returns the scenario for one of its Profiles. It fails for any other profile, and for Nacos1 with gRPC clients.

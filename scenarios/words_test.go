@@ -64,7 +64,7 @@ func TestScreensAndPagesUseTheReadersWords(t *testing.T) {
 		_, folder := runOnce(t, read[0], 1, trace.None)
 		_, _, err = checker.JudgeFolder(t.Context(), folder)
 		require.NoError(t, err)
-		require.NoError(t, folder.WriteOmissions(run.OmittedFile, read[0].Undecidable()))
+		require.NoError(t, folder.WriteOmissions(run.OmittedFile, read[0].Undecidable(scenarios.OwnNode())))
 		require.NoError(t, reports.WriteRun(t.Context(), folder))
 		showPage("the page of "+name, folder.Path(run.ReportFile))
 		one, err := reports.ReadResults([]run.Folder{folder})

@@ -42,12 +42,6 @@ type Calls struct {
 	Last  int64         `json:"last"`
 }
 
-// IsWitness reports whether muster made a call in order to watch the system: a poll, a probe or part of a roll call.
-func IsWitness(o *model.Operation) bool {
-	isOfWatcher := o.Invoked.Call == model.Observe || o.Invoked.Call == model.ProbeWrite
-	return isOfWatcher || model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-}
-
 // Counts reports whether a call that has a row says something about the registry. It is false for the calls to a node
 // before its first start, those of a client that was itself stopped, those that the end of the run cut short, and the
 // heartbeats that found no instance. The account may be nil.
@@ -85,11 +79,7 @@ type Unjudged struct {
 func (u *Unjudged) String() string {
 	var calls, clauses []string
 	for _, failed := range u.Failed {
-		if failed.Count == 0 {
-			calls = append(calls, "test "+failed.Title())
-		} else {
-			calls = append(calls, failed.Title())
-		}
+		calls = append(calls, failed.Title())
 	}
 	if len(calls) > 0 {
 		clauses = append(clauses, words.ListOf(calls)+" failed")

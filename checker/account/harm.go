@@ -8,9 +8,6 @@ import (
 
 // Harm is one kind of trouble that clients had on one path, at some places and for one stretch of time. Each failed or
 // slow call belongs to one harm, and so does each list that was wrong for longer than its bound.
-//
-// muster's own calls and instances, which are those of polls, probes and roll calls, are witnesses: they show when a
-// harm began and ended, but nothing counts them.
 type Harm struct {
 	Path Path `json:"path,omitempty"`
 	// Kind is Stopped, Failed, Slow or one of Flaws.
@@ -31,7 +28,7 @@ type Harm struct {
 	// for which one place had one instance wrong.
 	Length time.Duration `json:"length_ns"`
 
-	// Count counts the clients' calls or instances. It is 0 if only witnesses showed the harm.
+	// Count counts the calls or instances.
 	Count int `json:"count"`
 	// Calls divides the calls by their rows, in the order of Rows.
 	Calls []RowCount `json:"calls,omitempty"`

@@ -48,8 +48,6 @@ type index struct {
 	moved   []verdict.Tolerance
 	unmoved Bounds
 	derived map[any]any
-	// whole is the input from which Measured has made this one, or nil.
-	whole *Input
 }
 
 // Indexed returns the input with a new index, which its copies share. All other methods need it.

@@ -17,8 +17,9 @@ type Scenario struct {
 	// CopyOf is set if that file is an unchanged copy of a scenario of the catalog.
 	CopyOf string      `json:"copy_of"`
 	Load   *model.Load `json:"load"`
-	// Ignore names the safety properties that are not judged by default.
-	Ignore []string `json:"ignore"`
+	// Promised names the properties that are judged although Run.Expect omits them, except for those in Ignore.
+	Promised []string `json:"promised"`
+	Ignore   []string `json:"ignore"`
 	// Tolerances are those that the scenario lists itself.
 	Tolerances []verdict.Tolerance `json:"tolerances"`
 	// Granted is among the tolerances that the run has recorded.

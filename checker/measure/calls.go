@@ -25,10 +25,10 @@ type counted struct {
 	answersByRow map[account.Row][]*model.Operation
 }
 
-// countedIn returns the calls of a run that count, with those of its roll calls.
-func countedIn(whole history.Input) *counted {
+// countedIn returns the calls of a run that count.
+func countedIn(in history.Input) *counted {
 	type key struct{}
-	return history.Cached(whole, key{}, func(in history.Input) *counted {
+	return history.Cached(in, key{}, func(in history.Input) *counted {
 		fair := slices.DeleteFunc(slices.Clone(in.Operations()), unfairIn(in))
 		calls := finished(in, append(fair, in.Probes()...))
 		slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
@@ -53,15 +53,14 @@ func countedIn(whole history.Input) *counted {
 	})
 }
 
-// unfairIn returns a test for the failed polls and roll calls of nodes that were not members, and the calls during
+// unfairIn returns a test for the failed calls that insist on a node that was no member, and the calls during
 // which the client was stopped.
 func unfairIn(in history.Input) func(*model.Operation) bool {
 	members := reach.Of(in)
 	stalled := history.StalledClient(in)
 	return func(o *model.Operation) bool {
 		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
-		isOwn := isPoll(o) || ofRollCall(o)
-		missesOutsider := isOwn && !account.Succeeded(o) &&
+		missesOutsider := staysAtNode(o) && !account.Succeeded(o) &&
 			!members.IsFromMember(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
 		return stalled(o) || mayBeInvalid || missesOutsider
 	}
@@ -92,9 +91,8 @@ func troubled(o *model.Operation) bool {
 
 func isPoll(o *model.Operation) bool { return o.Invoked.Call == model.Observe }
 
-func ofRollCall(o *model.Operation) bool {
-	return model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-}
+// staysAtNode reports whether the client of a call never tries another node.
+func staysAtNode(o *model.Operation) bool { return isPoll(o) || model.IsPinned(o.Invoked.Client) }
 
 // selected returns the calls that a test accepts.
 func selected(calls []*model.Operation, accepts func(*model.Operation) bool) (some []*model.Operation) {
@@ -107,7 +105,7 @@ func selected(calls []*model.Operation, accepts func(*model.Operation) bool) (so
 }
 
 // uncountedIn returns Account.Uncounted.
-func uncountedIn(whole history.Input) map[string][]account.Calls {
+func uncountedIn(in history.Input) map[string][]account.Calls {
 	type call struct {
 		client string
 		op     int64
@@ -116,16 +114,16 @@ func uncountedIn(whole history.Input) map[string][]account.Calls {
 	}
 	idOf := func(r *model.Record) call { return call{r.Client, r.Op, r.T.Truncate(time.Second)} }
 	counts := map[call]bool{}
-	for _, calls := range countedIn(whole).answersByRow {
+	for _, calls := range countedIn(in).answersByRow {
 		for _, o := range calls {
 			counts[idOf(&o.Invoked)] = true
 		}
 	}
 	all := map[string][]account.Calls{}
 	continues := map[string]bool{} // by client: its last call did not count
-	design := whole.Design()
-	for i := range whole.History.Records {
-		r := &whole.History.Records[i]
+	design := in.Design()
+	for i := range in.History.Records {
+		r := &in.History.Records[i]
 		if _, hasRow := design.RowOf(r); r.Phase != model.Invoke || !hasRow {
 			continue
 		}

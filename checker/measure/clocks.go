@@ -63,7 +63,7 @@ func (t *tabulator) clockEffect(path account.Path, periods []facts.Span) account
 				if !troubled(o) || !isInside(o.Invoked.T) {
 					return false
 				}
-				duties := requests.DutiesOf(t.in.Whole())
+				duties := requests.DutiesOf(t.in)
 				standing, _ := duties.Standing(o)
 				return standing != account.ByDesign && !duties.IsClientsFault(o)
 			}))

@@ -23,7 +23,7 @@ import (
 
 // FiguresFormat is the version of figures.json and of baselines that this code writes. A figure that changes its
 // meaning needs a new one, and an entry in checker/upgrade.go.
-const FiguresFormat = 3
+const FiguresFormat = 4
 
 // Figures are the measurements of one run, stored in figures.json. Times are in milliseconds.
 type Figures struct {
@@ -171,13 +171,12 @@ type Figure struct {
 }
 
 // Measure returns the figures of a run with some verdicts. What did not happen is left out, not zero.
-func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
-	in := whole.Measured()
-	outages := WithStandings(whole, verdicts)
+func Measure(in history.Input, verdicts []verdict.Verdict) Figures {
+	outages := WithStandings(in, verdicts)
 	figures := Figures{
 		Format: FiguresFormat, Convergence: convergenceOf(in), Cuts: cutsOf(in), Silent: silentNodes(outages),
-		MissedRate: MissedRateOf(in), Harm: harmOf(in, outages), WrongLists: wrongListsOf(in),
-		Expiries: expiryFigures(in), Impacts: impactsOf(whole, outages), LostOverrides: lostOverrides(in),
+		MissedRate: MissedRateOf(in.Roaming()), Harm: harmOf(in, outages), WrongLists: wrongListsOf(in),
+		Expiries: expiryFigures(in.Roaming()), Impacts: impactsOf(in, outages), LostOverrides: lostOverrides(in),
 		Requests: requestFigures(in),
 	}
 	figures.Missing, figures.Living = missingOf(in)
@@ -190,8 +189,8 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 			figures.Operations = append(figures.Operations, operationFigures(in, kind, all[kind], outages))
 		}
 	}
-	figures.addFailovers(whole, outages)
-	t := newTabulator(whole, outages)
+	figures.addFailovers(in, outages)
+	t := newTabulator(in, outages)
 	figures.Paths = t.worstTable()
 	addRequests(in, figures.Paths)
 	addEnds(in, figures.Paths)
@@ -201,8 +200,8 @@ func Measure(whole history.Input, verdicts []verdict.Verdict) Figures {
 		Outages: slices.DeleteFunc(slices.Clone(outages), func(o account.Outage) bool {
 			return o.Client != "" || !o.Notable()
 		}),
-		Unjudged: Unjudged(whole, isJudged), Unobserved: unobservedIn(whole), Clocks: t.clocks(verdicts),
-		Waits: waitsOf(whole, outages), Uncounted: uncountedIn(whole),
+		Unjudged: Unjudged(in, isJudged), Unobserved: unobservedIn(in), Clocks: t.clocks(verdicts),
+		Waits: waitsOf(in, outages), Uncounted: uncountedIn(in),
 	}
 	for i := range figures.Account.Outages {
 		figures.Account.Outages[i].Troubled = nil // as if it had been read from its file
@@ -262,13 +261,13 @@ func latencyOf(times []time.Duration) *Latency {
 }
 
 // addFailovers measures the recovery from each fault on the leader.
-func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
-	elections := history.LeaderEvents(whole.Events)
-	row := whole.Design().RowOfKind(facts.PersistentWrite)
+func (f *Figures) addFailovers(in history.Input, outages []account.Outage) {
+	elections := history.LeaderEvents(in.Events)
+	row := in.Design().RowOfKind(facts.PersistentWrite)
 	isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool {
 		return ofCluster(o) && o.Row == row && o.NeverRecovered
 	})
-	for _, fault := range whole.Plan.Injections {
+	for _, fault := range in.Plan.Injections {
 		next := sort.Search(len(elections), func(i int) bool { return elections[i].T > fault.At })
 		if fault.Skipped != "" || !fault.Harms() || next == 0 {
 			continue
@@ -277,7 +276,7 @@ func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
 		if leader == "" || !slices.Contains(fault.Machines, leader) {
 			continue
 		}
-		write := firstWrite(whole, row, fault.At)
+		write := firstWrite(in, row, fault.At)
 		if write == nil && isStuck {
 			f.FailedFailovers = append(f.FailedFailovers, fault.Text)
 		}
@@ -287,7 +286,7 @@ func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
 		}
 		elected := elections[next+successor].T
 		// A wrong clock on the leader is not the fault that a later cut has made it lose the leadership to.
-		hasOtherCause := slices.ContainsFunc(LeaderlessPeriods(whole), func(v facts.Vacancy) bool {
+		hasOtherCause := slices.ContainsFunc(LeaderlessPeriods(in), func(v facts.Vacancy) bool {
 			return v.Forced && v.Span.To == elected && v.Span.From != fault.At
 		})
 		if !hasOtherCause {
@@ -299,17 +298,15 @@ func (f *Figures) addFailovers(whole history.Input, outages []account.Outage) {
 }
 
 // firstWrite returns the time from a fault until a write of a row that was invoked after it was acknowledged, or nil.
-// It leaves out the ephemeral writes of a system with one path, and a roll call that ends no outage.
-func firstWrite(whole history.Input, row account.Row, injected time.Duration) *float64 {
+// It leaves out the ephemeral writes of a system with one path.
+func firstWrite(in history.Input, row account.Row, injected time.Duration) *float64 {
 	first := facts.Never
-	for _, o := range facts.InvokedFrom(countedIn(whole).byRow[row], injected) {
+	for _, o := range facts.InvokedFrom(countedIn(in).byRow[row], injected) {
 		if o.Invoked.T > first {
 			break
 		}
-		kind := whole.Design().AnyKindOf(&o.Invoked)
-		endsOutage := func(outage account.Outage) bool { return outage.From == injected && outage.To == o.Completed.T }
-		isOfClients := !ofRollCall(o) || slices.ContainsFunc(Outages(whole), endsOutage)
-		if kind != facts.EphemeralWrite && kind != facts.StoreWrite && account.Succeeded(o) && isOfClients {
+		kind := in.Design().AnyKindOf(&o.Invoked)
+		if kind != facts.EphemeralWrite && kind != facts.StoreWrite && account.Succeeded(o) {
 			first = min(first, o.Completed.T)
 		}
 	}

@@ -23,17 +23,13 @@ import (
 // part is a harm that may still grow.
 type part struct {
 	account.Harm
-	// instances are those of the clients.
 	instances map[facts.InstanceID]bool
 }
 
 // sort returns a key that the parts of one harm share.
 func (p part) sort() string {
-	return fmt.Sprint(p.Path, p.Kind, p.AtSubscribers, p.Standing, p.Reason, p.InTable, p.ToTheEnd, p.isOfWitnesses())
+	return fmt.Sprint(p.Path, p.Kind, p.AtSubscribers, p.Standing, p.Reason, p.InTable, p.ToTheEnd)
 }
-
-// isOfWitnesses reports whether the part has no call or instance of a client.
-func (p part) isOfWitnesses() bool { return p.Count+len(p.instances) == 0 }
 
 // harms returns Account.Harms.
 func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all []account.Harm) {
@@ -42,7 +38,7 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 	slices.SortStableFunc(others, func(a, b part) int { return cmp.Compare(a.From, b.From) })
 	atOnePlace := joined(others, func(p part) string { return p.sort() + p.Place[0] },
 		func(first, next part) bool { return next.From <= first.To })
-	acrossPlaces := joined(withoutEchoes(atOnePlace), part.sort, func(first, next part) bool {
+	acrossPlaces := joined(atOnePlace, part.sort, func(first, next part) bool {
 		return next.From-first.From < facts.LongOutage && (next.To-first.To).Abs() < facts.LongOutage
 	})
 	for _, p := range append(stops, acrossPlaces...) {
@@ -56,27 +52,11 @@ func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all
 		if p.Kind == account.Failed {
 			p.Length = p.To - p.From
 		}
-		isViolation := p.Standing == account.Violated
-		p.InTable = p.InTable && !isViolation // no cell says so
-		// A witness is often the first to call after a fault, and finds the last second of its harm.
-		if p.Count > 0 || p.Length >= facts.LongOutage || isViolation {
-			all = append(all, p.Harm)
-		}
+		p.InTable = p.InTable && p.Standing != account.Violated // no cell says so
+		all = append(all, p.Harm)
 	}
 	slices.SortStableFunc(all, account.WorstFirst)
 	return all
-}
-
-// withoutEchoes removes the parts of witnesses to which a part of the clients comes close. Each part has one place.
-func withoutEchoes(parts []part) []part {
-	key := func(p part) string { return fmt.Sprint(p.Path, p.Kind, p.Place) }
-	byKey, _ := facts.Grouped(parts, key, cmp.Compare)
-	return slices.DeleteFunc(parts, func(p part) bool {
-		return p.isOfWitnesses() && slices.ContainsFunc(byKey[key(p)], func(other part) bool {
-			covers := other.From-facts.LongOutage < p.From && p.To < other.To+facts.LongOutage
-			return covers && !other.isOfWitnesses()
-		})
-	})
 }
 
 // joined adds each of some parts, which are sorted by their start, to a recent one with its key that fits it.

@@ -28,31 +28,24 @@ func (t *tabulator) callParts(table *account.Table, verdicts []verdict.Verdict) 
 		}
 	}
 	for _, row := range account.Rows {
-		byNode, nodes := facts.Grouped(countedIn(t.in.Whole()).byRow[row], history.NodeOf, strings.Compare)
+		byNode, nodes := facts.Grouped(countedIn(t.in).byRow[row], history.NodeOf, strings.Compare)
 		for _, node := range nodes {
-			for _, sort := range callSorts {
+			for _, kind := range []string{account.Failed, account.Slow} {
 				belongs := func(o *model.Operation) bool {
-					isOfKind := account.Succeeded(o) == (sort.kind == account.Slow)
-					return troubled(o) && !inStop[o] && isOfKind && account.IsWitness(o) == sort.ofWitnesses
+					isOfKind := account.Succeeded(o) == (kind == account.Slow)
+					return troubled(o) && !inStop[o] && isOfKind
 				}
 				for _, o := range t.seriesAmong(byNode[node], belongs) {
 					o.Row = row
 					o.Node = node
-					setStanding(t.in.Whole(), verdicts, &o)
-					series = append(series, t.callPart(sort.kind, o, table))
+					setStanding(t.in, verdicts, &o)
+					series = append(series, t.callPart(kind, o, table))
 				}
 			}
 		}
 	}
-	// That a stopped node does not answer muster is no news.
-	return stops, slices.DeleteFunc(series, func(p part) bool { return p.Count == 0 && p.Reason == whileStopped })
+	return stops, series
 }
-
-// callSorts are the sorts of series. Those of witnesses stand apart, so that a count has the times of its calls.
-var callSorts = []struct {
-	kind        string
-	ofWitnesses bool
-}{{account.Failed, false}, {account.Slow, false}, {account.Failed, true}}
 
 // isStopOfCluster reports whether an outage is a harm of its own. If only one node was tried, that node has failed.
 func isStopOfCluster(o account.Outage) bool {
@@ -105,7 +98,7 @@ func (t *tabulator) callPart(kind string, o account.Outage, table *account.Table
 	for _, call := range o.Troubled {
 		h.InTable = h.InTable && t.showsCall(table, kind, o, call)
 		isOfKind := account.Succeeded(call) == (kind == account.Slow)
-		if isOfKind && !account.IsWitness(call) {
+		if isOfKind {
 			h.Count++
 			h.Length = max(h.Length, call.Completed.T-call.Invoked.T)
 		}

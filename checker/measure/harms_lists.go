@@ -30,7 +30,7 @@ func propertiesOf(f flaw) []verdict.Property {
 // listParts returns a part for each flaw.
 func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) (all []part) {
 	for _, f := range t.flaws {
-		p := part{instances: map[facts.InstanceID]bool{}, Harm: account.Harm{
+		p := part{instances: map[facts.InstanceID]bool{f.ID: true}, Harm: account.Harm{
 			Path: f.path, Kind: f.name, Place: []string{f.Holder}, From: f.Span.From, To: f.Span.To,
 			AtSubscribers: f.Lists[0].Pushed() && !t.in.Run.HasApplication(f.Holder),
 			ToTheEnd:      f.ToTheEnd, Length: f.Span.Length(), InTable: showsFlaw(table, f),
@@ -41,9 +41,6 @@ func (t *tabulator) listParts(table *account.Table, verdicts []verdict.Verdict) 
 		}
 		if f.Late && p.Standing == account.WithinBound && t.isUnpromised(f) {
 			p.Standing = account.NotJudged
-		}
-		if !f.ofRollCall {
-			p.instances[f.ID] = true
 		}
 		all = append(all, p)
 	}
@@ -67,7 +64,7 @@ func showsFlaw(table *account.Table, f flaw) bool {
 			if cell.Path != f.path || shown == nil || shown.IsRecovery(c) {
 				return false
 			}
-			isAlike := shown.Flaw == f.name && shown.WithinLease != f.Late && (f.ofRollCall || !shown.OfRollCall)
+			isAlike := shown.Flaw == f.name && shown.WithinLease != f.Late
 			isThen := f.Span.Overlaps(facts.Span{From: shown.WholeFrom, To: shown.WholeFrom + shown.Whole})
 			return isAlike && isThen && f.Span.Length() <= shown.Whole
 		})

@@ -114,10 +114,10 @@ func ImpactMeaning(name verdict.Property) string {
 	}
 }
 
-// of measures the impact in a run with its roll calls. name is the kind's own, or that for one zone.
+// of measures the impact. name is the kind's own, or that for one zone.
 func (k impactKind) of(whole history.Input, name verdict.Property) (verdict.Impact, conclude.Doubt) {
 	impact := verdict.Impact{Name: name, Unit: k.Unit}
-	why := k.measure(whole.Measured(), &impact)
+	why := k.measure(whole.Roaming(), &impact)
 	_, isUnobserved := k.unobserved(whole)
 	impact.AtLeast = impact.AtLeast || isUnobserved
 	return impact, why
@@ -149,7 +149,7 @@ func impactsOf(whole history.Input, outages []account.Outage) (all []verdict.Imp
 			isExcused := !isStuck && slices.Contains(ofOutages, kind.Name) // by a known failure
 			impact.NeverRecovered = impact.NeverRecovered && !isExcused
 			if needs := evidence[kind.Name]; needs != nil && name != kind.Name { // a review shows it without a verdict
-				impact.AtLeast = impact.AtLeast || needs(whole.Measured(), &impact).Exists()
+				impact.AtLeast = impact.AtLeast || needs(whole.Roaming(), &impact).Exists()
 			}
 			all = append(all, impact)
 		}

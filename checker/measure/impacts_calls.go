@@ -58,47 +58,60 @@ func outageOf(noun string, kinds ...facts.Kind) measureFunc {
 		isMeant := func(row account.Row) bool {
 			return slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row })
 		}
-		calls := countedIn(in.Whole())
-		ofClients := selected(calls.all, func(o *model.Operation) bool {
-			row, hasRow := design.RowOf(&o.Invoked)
-			return hasRow && isMeant(row) && isOfLoad(o) && p.counts(o.Invoked.Client, i)
-		})
-		if len(ofClients) == 0 {
-			return noCalls(noun)
-		}
-		finder := newOutageFinder(in.Whole())
+		finder, why := newOutageFinder(in), noCalls(noun)
 		for _, row := range account.Rows {
 			if !isMeant(row) {
 				continue
 			}
-			for _, side := range p.bySide(calls.byRow[row], i) {
-				if !slices.ContainsFunc(side, isOfLoad) { // muster's own calls stay at one node
-					continue
-				}
+			calls := selected(countedIn(in).byRow[row], func(o *model.Operation) bool { return !isPoll(o) })
+			for _, side := range p.bySide(calls, i) {
+				why = conclude.Doubt{}
 				for _, o := range finder.inCluster(row, side) {
-					raiseToOutage(i, o, p)
+					raiseToOutage(i, o, side, p)
 				}
+				raiseToUnseen(in, i, side)
 			}
 		}
-		// An outage shows only if somebody calls. One side makes fewer calls, so it has the whole fault for that.
-		faults, _ := facts.FaultsByEffect(in.Plan)
-		sides := p.bySide(ofClients, i)
-		for _, fault := range faults {
-			soon := facts.Span{From: fault.At, To: fault.At + facts.LongOutage}
-			during := facts.Span{From: fault.At, To: max(soon.To+facts.LongOutage, fault.Until)}
-			isIdle := func(side []*model.Operation) bool { return len(facts.InvokedDuring(side, during)) == 0 }
-			isUnmet := len(facts.InvokedDuring(ofClients, soon)) == 0 || slices.ContainsFunc(sides, isIdle)
-			i.AtLeast = i.AtLeast || isUnmet && facts.HitsNode(in.Run, fault)
+		if i.AtLeast || i.UpTo <= i.Value+milliseconds(precision) {
+			i.UpTo = 0
 		}
-		return conclude.Doubt{}
+		return why
 	}
 }
 
-func isOfLoad(o *model.Operation) bool { return !isPoll(o) && !ofRollCall(o) }
+// precision is the width of a range within which an outage counts as known: the usual interval of steady calls, and the
+// time for an answer.
+const precision = 1100 * time.Millisecond
+
+// raiseToUnseen raises an impact's upper end to the time from each fault to the next success of one side. An outage may
+// have lasted that long although nobody called.
+func raiseToUnseen(in history.Input, i *verdict.Impact, side []*model.Operation) {
+	faults, _ := facts.FaultsByEffect(in.Plan)
+	for _, fault := range faults {
+		from := max(fault.At, side[0].Invoked.T)
+		later := facts.InvokedFrom(side, from)
+		served := slices.IndexFunc(later, account.Succeeded)
+		switch {
+		case !facts.HitsNode(in.Run, fault):
+		case served >= 0:
+			i.UpTo = max(i.UpTo, milliseconds(later[served].Invoked.T-from))
+		default:
+			i.AtLeast = true
+		}
+	}
+}
 
 // raiseToOutage raises an impact to an outage of one side. One that never ended is the worst case, even if another was
-// longer.
-func raiseToOutage(i *verdict.Impact, o account.Outage, p *places) {
+// longer. The outage may have begun with the side's success before it, and ended with its last failure.
+func raiseToOutage(i *verdict.Impact, o account.Outage, side []*model.Operation, p *places) {
+	earliest := o.From
+	if before := facts.InvokedDuring(side, facts.Span{To: o.From - 1}); len(before) > 0 {
+		earliest = min(earliest, before[len(before)-1].Completed.T)
+	}
+	i.UpTo = max(i.UpTo, milliseconds(o.To-earliest))
+	if tried := lastEnd(o.Troubled); o.To-tried > precision {
+		o.To = tried
+	}
 	hasNoEnd := o.IsOngoing || o.EndsUnseen
 	mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
 	i.AtLeast = i.AtLeast || mayBeLonger
@@ -198,7 +211,7 @@ func clientsByNode(in history.Input) map[string]int {
 			own = instance{r.Service, history.InCluster(*r.Instance).Key()}
 		}
 		switch {
-		case model.OfRollCall(r.Client, r.Service):
+		case model.IsSteady(r.Client):
 		case r.Call == model.Heartbeat && r.Phase == model.Invoke:
 			if kept[r.Client] == nil {
 				kept[r.Client] = map[instance]bool{}

@@ -21,7 +21,7 @@ import (
 // LeaderlessPeriods returns the times without a leader that lasted into the clients' calls.
 func LeaderlessPeriods(in history.Input) []facts.Vacancy {
 	type key struct{}
-	return history.Cached(in.Measured(), key{}, findVacancies)
+	return history.Cached(in, key{}, findVacancies)
 }
 
 func findVacancies(in history.Input) []facts.Vacancy {

@@ -88,10 +88,9 @@ func (o Objectives) Loosened(other Objectives) Objectives {
 	return o
 }
 
-// Judge compares the impact with a limit in its unit. The input must have its roll calls. name is the kind's own, or
-// that for one zone.
+// Judge compares the impact with a limit in its unit. name is the kind's own, or that for one zone.
 func (k impactKind) Judge(whole history.Input, name verdict.Property, limit float64) verdict.Verdict {
-	in := whole.Measured()
+	in := whole.Roaming()
 	bound := verdict.FormatImpact(limit, k.Unit)
 	if k.Unit == verdict.UnitTime {
 		bound = words.Bound(fromMilliseconds(limit))
@@ -132,10 +131,12 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 	case isUnobserved:
 		return conclude.Undecided(v, verdict.CauseUnobserved,
 			"%s; to decide it, let some clients keep running and reaching each node", unobserved)
-	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
+	case impact.UpTo > limit:
 		return conclude.Undecided(v, verdict.CauseLoadStopped,
-			"%s; to decide it, make clients call through each fault and its "+
-				"recovery: leave out load.stop and lasts, and set load.operations_per_second", measured)
+			"%s; to decide it, set load.steady_calls.roaming_interval to 250ms", measured)
+	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
+		return conclude.Undecided(v, verdict.CauseLoadStopped, "%s; to decide it, make clients call through each "+
+			"fault and its recovery: leave out lasts and load.steady_calls", measured)
 	case impact.AtLeast:
 		return conclude.Undecided(v, verdict.CauseTooShort, "%s; to decide it, raise lasts or leave it out", measured)
 	}

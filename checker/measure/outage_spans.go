@@ -19,7 +19,6 @@ type outageFinder struct {
 	design account.Design
 	// faults and remedies are the times at which steps began and ended, in order.
 	faults, remedies []time.Duration
-	lulls            []facts.Span
 }
 
 func newOutageFinder(in history.Input) *outageFinder {
@@ -29,14 +28,6 @@ func newOutageFinder(in history.Input) *outageFinder {
 		f.remedies = append(f.remedies, s.during.To)
 	}
 	slices.Sort(f.remedies)
-	load, _ := in.Load()
-	for _, l := range load.Lulls {
-		lull := facts.Span{From: l.From, To: facts.Never}
-		if l.For > 0 {
-			lull.To = l.From + l.For
-		}
-		f.lulls = append(f.lulls, lull)
-	}
 	return f
 }
 
@@ -191,23 +182,6 @@ func (f *outageFinder) splitAtIdleRemedies(o account.Outage) (parts []account.Ou
 func withoutIdleEnds(all []account.Outage) []account.Outage {
 	for i, o := range all {
 		if tried := lastEnd(o.Troubled); o.To-tried >= facts.LongOutage {
-			all[i].To = tried
-			all[i].EndsUnseen = true
-		}
-	}
-	return all
-}
-
-// withoutWaitsForRollCalls ends outages with their last failures among some calls, if nobody called between those and
-// the success of a roll call. That comes when it is due, and not when the cluster has recovered.
-func withoutWaitsForRollCalls(all []account.Outage, calls []*model.Operation) []account.Outage {
-	for i, o := range all {
-		inside := facts.InvokedDuring(calls, o.Span())
-		last := slices.IndexFunc(inside, func(call *model.Operation) bool {
-			return ofRollCall(call) && account.Succeeded(call) && call.Completed.T == o.To
-		})
-		tried := max(lastEnd(o.Troubled), lastEnd(selected(inside, troubled)))
-		if last >= 0 && inside[last].Invoked.T-tried >= facts.Noticeable {
 			all[i].To = tried
 			all[i].EndsUnseen = true
 		}

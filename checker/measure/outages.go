@@ -17,11 +17,11 @@ import (
 // This file finds the outages of a run: those of all calls and of each row, in the whole cluster and at each node, and
 // those of single clients. outage_spans.go says where one begins and ends.
 
-// Outages returns all outages of a run without their standings, sorted by their start. The input must have its roll
-// calls. The caller must not change the result.
-func Outages(whole history.Input) []account.Outage {
+// Outages returns all outages of a run without their standings, sorted by their start. The caller must not change
+// the result.
+func Outages(in history.Input) []account.Outage {
 	type key struct{}
-	return history.Cached(whole, key{}, func(in history.Input) (all []account.Outage) {
+	return history.Cached(in, key{}, func(in history.Input) (all []account.Outage) {
 		f := newOutageFinder(in)
 		calls := countedIn(in)
 		for _, row := range append([]account.Row{{}}, account.Rows...) {
@@ -38,13 +38,13 @@ func Outages(whole history.Input) []account.Outage {
 }
 
 // Unrecovered returns the outages that never recovered.
-func Unrecovered(whole history.Input) []account.Outage {
-	return outagesWhere(whole, func(o account.Outage) bool { return o.NeverRecovered && o.Client == "" })
+func Unrecovered(in history.Input) []account.Outage {
+	return outagesWhere(in, func(o account.Outage) bool { return o.NeverRecovered && o.Client == "" })
 }
 
 // outagesWhere returns the outages that a test accepts.
-func outagesWhere(whole history.Input, accepts func(account.Outage) bool) []account.Outage {
-	return slices.DeleteFunc(slices.Clone(Outages(whole)), func(o account.Outage) bool { return !accepts(o) })
+func outagesWhere(in history.Input, accepts func(account.Outage) bool) []account.Outage {
+	return slices.DeleteFunc(slices.Clone(Outages(in)), func(o account.Outage) bool { return !accepts(o) })
 }
 
 // ofCluster reports whether an outage is that of one row at all nodes.
@@ -81,13 +81,13 @@ func isLocal(o *model.Operation) bool {
 	return !history.MayNeedLeader(o) && o.Invoked.Call != model.ProbeWrite
 }
 
-// inCluster returns the outages of a row at all nodes together. A roll call insists on nodes that are down, so its
+func isPinned(o *model.Operation) bool { return model.IsPinned(o.Invoked.Client) }
+
+// inCluster returns the outages of a row at all nodes together. A pinned client insists on a node that is down, so its
 // failures say nothing about the others.
 func (f *outageFinder) inCluster(row account.Row, calls []*model.Operation) []account.Outage {
-	fair := selected(calls, func(o *model.Operation) bool { return !ofRollCall(o) || account.Succeeded(o) })
-	all := f.withPartial(row, fair, func(some []*model.Operation) []account.Outage {
-		return withoutWaitsForRollCalls(f.aligned(some), calls)
-	})
+	fair := selected(calls, func(o *model.Operation) bool { return !isPinned(o) || account.Succeeded(o) })
+	all := f.withPartial(row, fair, f.aligned)
 	all = slices.DeleteFunc(all, f.showsNothing)
 	for i := range all {
 		all[i].NeverRecovered = f.neverRecovered(all[i])
@@ -96,16 +96,13 @@ func (f *outageFinder) inCluster(row account.Row, calls []*model.Operation) []ac
 }
 
 // showsNothing reports whether a gap between successes is no outage of the cluster. A few failures are none if they
-// are polls, or fall into a lull. Nor are they if they went to nodes that were down, for a short time in which nobody
+// are polls. Nor are they if they went to nodes that were down, for a short time in which nobody
 // happened to call the others, and no election was due.
 func (f *outageFinder) showsNothing(o account.Outage) bool {
 	if !o.HasFewCalls {
 		return false
 	}
 	areOfObservers := slices.Equal(o.Kinds, []facts.Kind{account.Poll})
-	isInLull := !o.IsOngoing && slices.ContainsFunc(f.lulls, func(lull facts.Span) bool {
-		return lull.From <= o.From && o.From < lull.To
-	})
 	g := reach.Of(f.in)
 	missedServingNodes := !slices.ContainsFunc(o.Troubled, func(call *model.Operation) bool {
 		node, known := g.Numbers[history.NodeOf(call)]
@@ -116,7 +113,7 @@ func (f *outageFinder) showsNothing(o account.Outage) bool {
 		return !known || lackedLeader || g.Always(during, isUp)
 	})
 	isBriefMiss := missedServingNodes && lastEnd(o.Troubled)-o.From < facts.LongOutage
-	return areOfObservers || isInLull || isBriefMiss
+	return areOfObservers || isBriefMiss
 }
 
 // atNodes returns the outages of a row among the calls to some nodes.
@@ -138,9 +135,9 @@ func (f *outageFinder) withPartial(
 	for i := range all {
 		all[i].Row = row
 	}
-	// A roll call that succeeds must not hide that a user's clients fail.
+	// A pinned client that succeeds must not hide that the others fail.
 	kindOf := func(o *model.Operation) facts.Kind {
-		if ofRollCall(o) && account.Succeeded(o) {
+		if isPinned(o) && account.Succeeded(o) {
 			return ""
 		}
 		return f.design.AnyKindOf(&o.Invoked)
@@ -162,15 +159,14 @@ func (f *outageFinder) withPartial(
 }
 
 // failsAlone reports whether the outage of one kind of calls is an event of its own: its calls went on failing after
-// another call of the row had succeeded. A few are enough if only muster's own polls or roll calls succeeded.
+// another call of the row had succeeded. A few are enough if only clients that stay at one node succeeded.
 func failsAlone(o account.Outage, row []*model.Operation) bool {
 	firstSuccess := facts.Never
 	servedClients := false
 	for _, call := range facts.InvokedDuring(row, o.Span()) {
 		if account.Succeeded(call) && call.Completed.T < o.To {
 			firstSuccess = min(firstSuccess, call.Completed.T)
-			isOwn := isPoll(call) || ofRollCall(call)
-			servedClients = servedClients || !isOwn
+			servedClients = servedClients || !staysAtNode(call)
 		}
 	}
 	later := facts.InvokedFrom(o.Troubled, firstSuccess)
@@ -183,7 +179,7 @@ func failsAlone(o account.Outage, row []*model.Operation) bool {
 // clientKinds are the kinds of calls whose outages are also found for each client.
 var clientKinds = []facts.Kind{facts.EphemeralWrite, facts.EphemeralRead, facts.Heartbeat}
 
-// ofClients returns the outages that each client saw, apart from the roll calls.
+// ofClients returns the outages that each client of the load saw.
 func (f *outageFinder) ofClients(calls []*model.Operation) (all []account.Outage) {
 	for _, kind := range clientKinds {
 		byClient, clients := f.byClient(calls, kind)
@@ -199,10 +195,10 @@ func (f *outageFinder) ofClients(calls []*model.Operation) (all []account.Outage
 	return all
 }
 
-// byClient groups the calls of a kind by their client, apart from the roll calls. It also returns the sorted clients.
+// byClient groups the calls of a kind by their client, apart from the steady ones. It also returns the sorted clients.
 func (f *outageFinder) byClient(calls []*model.Operation, kind facts.Kind) (map[string][]*model.Operation, []string) {
 	ofKind := selected(calls, func(o *model.Operation) bool {
-		return f.design.AnyKindOf(&o.Invoked) == kind && !ofRollCall(o)
+		return f.design.AnyKindOf(&o.Invoked) == kind && !model.IsSteady(o.Invoked.Client)
 	})
 	return facts.Grouped(ofKind, func(o *model.Operation) string { return o.Invoked.Client }, strings.Compare)
 }
@@ -240,8 +236,8 @@ func (f *outageFinder) isAnsweredLater(o account.Outage) bool {
 }
 
 // waitsOf returns Account.Waits.
-func waitsOf(whole history.Input, outages []account.Outage) (all []account.Waits) {
-	f := newOutageFinder(whole)
+func waitsOf(in history.Input, outages []account.Outage) (all []account.Waits) {
+	f := newOutageFinder(in)
 	for _, kind := range []facts.Kind{facts.EphemeralWrite, facts.EphemeralRead} {
 		isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool {
 			return o.NeverRecovered && o.Client == "" && o.Has(kind)
@@ -257,7 +253,7 @@ func waitsOf(whole history.Input, outages []account.Outage) (all []account.Waits
 			}
 		}
 		waits := account.Waits{Kind: kind}
-		_, clients := f.byClient(countedIn(whole).all, kind)
+		_, clients := f.byClient(countedIn(in).all, kind)
 		for _, client := range clients {
 			switch wait := longest[client]; wait {
 			case 0:

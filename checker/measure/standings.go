@@ -19,17 +19,17 @@ import (
 // This file relates the account to the verdicts: which outages they reject or excuse, and what they leave unjudged.
 
 // WithStandings returns the outages of a run with the standings that its verdicts give them.
-func WithStandings(whole history.Input, verdicts []verdict.Verdict) []account.Outage {
-	all := slices.Clone(Outages(whole))
+func WithStandings(in history.Input, verdicts []verdict.Verdict) []account.Outage {
+	all := slices.Clone(Outages(in))
 	for i := range all {
-		setStanding(whole, verdicts, &all[i])
+		setStanding(in, verdicts, &all[i])
 	}
 	return all
 }
 
 // setStanding sets the standing and the excuse of an outage.
-func setStanding(whole history.Input, verdicts []verdict.Verdict, o *account.Outage) {
-	duties := requests.DutiesOf(whole)
+func setStanding(in history.Input, verdicts []verdict.Verdict, o *account.Outage) {
+	duties := requests.DutiesOf(in)
 	ofCalls := slices.DeleteFunc(slices.Clone(verdicts), func(v verdict.Verdict) bool {
 		return v.Property != verdict.Available && v.Property != verdict.Steady
 	})
@@ -42,7 +42,7 @@ func setStanding(whole history.Input, verdicts []verdict.Verdict, o *account.Out
 		isCounted := slices.ContainsFunc(ofCalls, func(v verdict.Verdict) bool {
 			return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == tolerance })
 		})
-		isLong := o.Length() >= whole.Bounds.Sync
+		isLong := o.Length() >= in.Bounds.Sync
 		escapesChecks := ifOwed == account.WithinBound && isLong && !requests.IsFollowed(call)
 		switch isOwed := standing == account.Violated || standing == account.Excused; {
 		case !isOwed || isCounted:
@@ -66,7 +66,7 @@ func setStanding(whole history.Input, verdicts []verdict.Verdict, o *account.Out
 		o.Standing = account.ByDesign
 	}
 	isBenign := o.Standing == account.ByDesign || o.Standing == account.WithinBound
-	if isBenign && isStop(whole, *o) {
+	if isBenign && isStop(in, *o) {
 		o.Standing = account.NotJudged
 	}
 	if o.NeverRecovered && o.Standing != account.Excused {
@@ -100,10 +100,10 @@ func standingByIncidents(o account.Outage, verdicts []verdict.Verdict) (standing
 
 // Unjudged returns what went wrong while nothing was promised, or nil. With isJudged false, Available has no verdict,
 // so the calls that had to succeed count too. It leaves out what went wrong at a node for less than Bounds.Sync.
-func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
-	duties := requests.DutiesOf(whole)
-	unrecovered := Unrecovered(whole)
-	failed := selected(countedIn(whole).all, func(o *model.Operation) bool {
+func Unjudged(in history.Input, isJudged bool) *account.Unjudged {
+	duties := requests.DutiesOf(in)
+	unrecovered := Unrecovered(in)
+	failed := selected(countedIn(in).all, func(o *model.Operation) bool {
 		if account.Succeeded(o) {
 			return false
 		}
@@ -116,7 +116,7 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 	u := &account.Unjudged{}
 	var periods []facts.Span
 	byRow, rows := facts.Grouped(failed, func(o *model.Operation) int {
-		row, hasRow := whole.Design().RowOf(&o.Invoked)
+		row, hasRow := in.Design().RowOf(&o.Invoked)
 		if !hasRow {
 			return len(account.Rows)
 		}
@@ -127,18 +127,18 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 		hasFailed := false
 		byNode, nodes := facts.Grouped(byRow[row], history.NodeOf, strings.Compare)
 		for _, node := range nodes {
-			if own := failingPeriods(byNode[node], whole.Bounds.Detect); totalLength(own) >= whole.Bounds.Sync {
+			if own := failingPeriods(byNode[node], in.Bounds.Detect); totalLength(own) >= in.Bounds.Sync {
 				hasFailed = true
-				count.Count += len(byNode[node]) - len(selected(byNode[node], account.IsWitness))
+				count.Count += len(byNode[node])
 				u.Nodes = append(u.Nodes, node)
-				periods = slices.Concat(periods, own, outagesAround(whole, count.Row, node, own))
+				periods = slices.Concat(periods, own, outagesAround(in, count.Row, node, own))
 			}
 		}
 		if hasFailed {
 			u.Failed = append(u.Failed, count)
 		}
 	}
-	periods = facts.Joined(append(periods, addUnjudgedFlaws(whole, u)...))
+	periods = facts.Joined(append(periods, addUnjudgedFlaws(in, u)...))
 	if len(periods) == 0 {
 		return nil
 	}
@@ -155,8 +155,8 @@ func Unjudged(whole history.Input, isJudged bool) *account.Unjudged {
 }
 
 // outagesAround returns the times of the outages of a row at a node that lie mostly within some periods.
-func outagesAround(whole history.Input, row account.Row, node string, periods []facts.Span) (spans []facts.Span) {
-	for _, o := range Outages(whole) {
+func outagesAround(in history.Input, row account.Row, node string, periods []facts.Span) (spans []facts.Span) {
+	for _, o := range Outages(in) {
 		isThere := o.Row == row && o.Node == node && o.Client == ""
 		if isThere && 2*totalLength(o.Span().Within(periods)) > o.Length() {
 			spans = append(spans, o.Span())
@@ -167,18 +167,18 @@ func outagesAround(whole history.Input, row account.Row, node string, periods []
 
 // addUnjudgedFlaws adds the flaws of lists that began under a partial partition, of a system that promises nothing
 // then. It returns their times under that partition.
-func addUnjudgedFlaws(whole history.Input, u *account.Unjudged) (periods []facts.Span) {
-	g := reach.Of(whole)
+func addUnjudgedFlaws(in history.Input, u *account.Unjudged) (periods []facts.Span) {
+	g := reach.Of(in)
 	hasPartial := slices.ContainsFunc(g.Nodes, func(name string) bool {
-		return g.InNoGroup(g.Numbers[name], facts.Span{To: whole.End()})
+		return g.InNoGroup(g.Numbers[name], facts.Span{To: in.End()})
 	})
-	if whole.Traits().AnyNodeServes || !hasPartial {
+	if in.Traits().AnyNodeServes || !hasPartial {
 		return nil
 	}
 	names := map[string]bool{}
-	for _, f := range flawsOf(whole) {
+	for _, f := range flawsOf(in) {
 		node, isNode := g.Numbers[f.Holder]
-		overdue := facts.Span{From: f.Span.From, To: min(f.Span.To, f.Span.From+whole.Bounds.Sync)}
+		overdue := facts.Span{From: f.Span.From, To: min(f.Span.To, f.Span.From+in.Bounds.Sync)}
 		isUnpromised := func(at time.Duration) bool { return g.InNoGroup(node, facts.Span{From: at, To: at}) }
 		if !isNode || !f.Late || !isUnpromised(overdue.From) || !isUnpromised(overdue.To) {
 			continue
@@ -216,19 +216,19 @@ func totalLength(periods []facts.Span) (total time.Duration) {
 }
 
 // SetLengths sets the Length of each excuse of a verdict, so that the table and the excuse give the same time.
-func SetLengths(whole history.Input, v verdict.Verdict) {
+func SetLengths(in history.Input, v verdict.Verdict) {
 	for i := range v.Excused {
 		sightings := verdict.TakeSightings(&v.Excused[i])
 		if v.Property == verdict.Available || v.Property == verdict.Steady {
-			v.Excused[i].Length = longestOutageWith(whole, sightings)
+			v.Excused[i].Length = longestOutageWith(in, sightings)
 		} else {
-			v.Excused[i].Length = longestLapseWith(whole, sightings)
+			v.Excused[i].Length = longestLapseWith(in, sightings)
 		}
 	}
 }
 
 // longestOutageWith returns the length of the longest outage at a node that has the call of some evidence.
-func longestOutageWith(whole history.Input, evidence []verdict.Evidence) (longest time.Duration) {
+func longestOutageWith(in history.Input, evidence []verdict.Evidence) (longest time.Duration) {
 	type call struct {
 		client string
 		op     int64
@@ -237,7 +237,7 @@ func longestOutageWith(whole history.Input, evidence []verdict.Evidence) (longes
 	for _, e := range evidence {
 		isShown[call{e.Client, e.Op}] = true
 	}
-	for _, o := range Outages(whole) {
+	for _, o := range Outages(in) {
 		hasCall := slices.ContainsFunc(o.Troubled, func(c *model.Operation) bool {
 			return isShown[call{c.Invoked.Client, c.Invoked.Op}] && history.NodeOf(c) == o.Node
 		})
@@ -249,7 +249,7 @@ func longestOutageWith(whole history.Input, evidence []verdict.Evidence) (longes
 }
 
 // longestLapseWith returns the length of the longest lapse that has the list of some evidence.
-func longestLapseWith(whole history.Input, evidence []verdict.Evidence) (longest time.Duration) {
+func longestLapseWith(in history.Input, evidence []verdict.Evidence) (longest time.Duration) {
 	type place struct {
 		service          model.Service
 		holder, instance string
@@ -264,15 +264,9 @@ func longestLapseWith(whole history.Input, evidence []verdict.Evidence) (longest
 	if len(times) == 0 {
 		return 0
 	}
-	inputs := []history.Input{whole.Measured()}
-	if ofRollCalls, found := whole.OnlyRollCalls(); found {
-		inputs = append(inputs, ofRollCalls)
-	}
-	for _, in := range inputs {
-		for _, l := range slices.Concat(Followed(in).Lapses, Followed(in).Outdated) {
-			if slices.ContainsFunc(times[place{l.ID.Service, l.Holder, l.ID.Key.String()}], l.Span.Holds) {
-				longest = max(longest, l.Span.Length())
-			}
+	for _, l := range slices.Concat(Followed(in).Lapses, Followed(in).Outdated) {
+		if slices.ContainsFunc(times[place{l.ID.Service, l.Holder, l.ID.Key.String()}], l.Span.Holds) {
+			longest = max(longest, l.Span.Length())
 		}
 	}
 	return longest

@@ -29,10 +29,10 @@ type stop struct {
 }
 
 // Stopped explains which rows have stopped. There is no doubt if none has.
-func Stopped(whole history.Input) conclude.Doubt {
+func Stopped(in history.Input) conclude.Doubt {
 	var titles []string
 	var from time.Duration
-	for _, s := range stopsOf(whole) {
+	for _, s := range stopsOf(in) {
 		titles = append(titles, s.Title())
 		from = max(from, s.failed[0].Invoked.T)
 	}
@@ -40,7 +40,7 @@ func Stopped(whole history.Input) conclude.Doubt {
 		return conclude.Doubt{}
 	}
 	cause := verdict.CauseLoadStopped
-	if reach.Obstacle(whole, verdict.Available) != nil {
+	if reach.Obstacle(in, verdict.Available) != nil {
 		cause = verdict.CauseFaultRemains
 	}
 	return conclude.Doubtf(cause, "%s succeeded at no node from %s until the end, although enough nodes ran and were "+
@@ -48,8 +48,8 @@ func Stopped(whole history.Input) conclude.Doubt {
 }
 
 // isStop reports whether an outage has a call of a stop.
-func isStop(whole history.Input, o account.Outage) bool {
-	return o.IsOngoing && slices.ContainsFunc(stopsOf(whole), func(s stop) bool {
+func isStop(in history.Input, o account.Outage) bool {
+	return o.IsOngoing && slices.ContainsFunc(stopsOf(in), func(s stop) bool {
 		return slices.ContainsFunc(o.Troubled, s.has)
 	})
 }
@@ -59,9 +59,9 @@ func (s stop) has(call *model.Operation) bool {
 }
 
 // stopsOf returns the stops that lasted for Bounds.Sync. A Go test has none, because it judges its own calls.
-func stopsOf(whole history.Input) []stop {
+func stopsOf(in history.Input) []stop {
 	type key struct{}
-	return history.Cached(whole, key{}, func(in history.Input) (all []stop) {
+	return history.Cached(in, key{}, func(in history.Input) (all []stop) {
 		if in.IsGoTest() {
 			return nil
 		}
@@ -80,7 +80,7 @@ func sinceLastAnswer(calls []*model.Operation) []*model.Operation {
 	return facts.InvokedFrom(calls, lastEnd(selected(calls, account.Succeeded))+1)
 }
 
-// servableFailures returns those of some failed calls that their nodes could have served. Polls and roll calls insist
+// servableFailures returns those of some failed calls that their nodes could have served. Some clients insist
 // on one node while others may work, so they count only if no node that could serve them was left untried.
 func servableFailures(in history.Input, failed []*model.Operation) []*model.Operation {
 	tried := nodesOf(failed)
@@ -90,7 +90,7 @@ func servableFailures(in history.Input, failed []*model.Operation) []*model.Oper
 		switch node := history.NodeOf(o); {
 		case node == "":
 			return len(nodes) > 0
-		case isPoll(o) || ofRollCall(o):
+		case staysAtNode(o):
 			return slices.Contains(nodes, node) && !slices.ContainsFunc(nodes, isUntried)
 		default:
 			return slices.Contains(nodes, node)

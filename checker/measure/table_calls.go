@@ -31,11 +31,6 @@ func countCalls(row account.Row, calls []*model.Operation, during facts.Span) ac
 	cell := account.Cell{Row: row, Stopped: stoppedNodes(calls, during)}
 	firstFailure := facts.Never
 	for _, o := range calls {
-		if account.IsWitness(o) {
-			cell.WitnessServed = cell.WitnessServed || servedIn(o, during)
-			cell.WitnessUnserved = cell.WitnessUnserved || !servedIn(o, during)
-			continue
-		}
 		took := o.Completed.T - o.Invoked.T
 		switch {
 		case o.Completed.T > during.To:

@@ -17,9 +17,8 @@ import (
 // flaw is a lapse that the table may show.
 type flaw struct {
 	facts.Lapse
-	name       string
-	path       account.Path
-	ofRollCall bool
+	name string
+	path account.Path
 }
 
 // isLaterExpiry reports whether the flaw is only the lease of a client that died after a moment. Beside a fault that
@@ -27,46 +26,38 @@ type flaw struct {
 func (f *flaw) isLaterExpiry(moment time.Duration) bool { return !f.Late && f.Span.From >= moment }
 
 // flawsOf returns the lapses that outlasted the registry's bounds, and those of clients that died by the user's plan.
-func flawsOf(whole history.Input) []flaw {
+func flawsOf(in history.Input) []flaw {
 	type key struct{}
-	return history.Cached(whole, key{}, findFlaws)
+	return history.Cached(in, key{}, findFlaws)
 }
 
-func findFlaws(whole history.Input) (all []flaw) {
+func findFlaws(in history.Input) (all []flaw) {
 	type listed struct {
 		facts.InstanceID
 		*facts.View
 	}
-	add := func(in history.Input, ofRollCall bool) {
-		lists := Followed(in)
-		deadSince := map[listed]time.Duration{} // lists that only lack a deregistration are not called stale too
-		for _, l := range lists.Lapses {
-			if l.Flaw == facts.FlawLingering {
-				deadSince[listed{l.ID, l.Lists[len(l.Lists)-1]}] = l.Span.From
-			}
-			path := in.Design().PathOf(!l.Flaw.OfPersistent())
-			awaitsExpiry := l.Flaw == facts.FlawDead && unusual(l) && !ofRollCall
-			if l.Late || awaitsExpiry {
-				all = append(all, flaw{l, flawNames[l.Flaw.Class()], path, ofRollCall})
-			}
+	lists := Followed(in)
+	deadSince := map[listed]time.Duration{} // lists that only lack a deregistration are not called stale too
+	for _, l := range lists.Lapses {
+		if l.Flaw == facts.FlawLingering {
+			deadSince[listed{l.ID, l.Lists[len(l.Lists)-1]}] = l.Span.From
 		}
-		byRaft := updatesByRaft(in)
-		for _, l := range lists.Outdated {
-			last := l.Lists[len(l.Lists)-1]
-			l.Late = last.Asked >= l.Since+in.Bounds.Sync
-			since, endsDead := deadSince[listed{l.ID, last}]
-			isOnlyDead := endsDead && since <= l.Span.From
-			if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late && !isOnlyDead {
-				all = append(all, flaw{l, "stale", in.Design().PathOf(!byRaft[l.Since]), ofRollCall})
-			}
+		path := in.Design().PathOf(!l.Flaw.OfPersistent())
+		awaitsExpiry := l.Flaw == facts.FlawDead && unusual(l) && !l.ID.Service.IsSteady()
+		if l.Late || awaitsExpiry {
+			all = append(all, flaw{l, flawNames[l.Flaw.Class()], path})
 		}
 	}
-	add(whole.Measured(), false)
-	if in, found := whole.OnlyRollCalls(); found {
-		add(in, true)
+	byRaft := updatesByRaft(in)
+	for _, l := range lists.Outdated {
+		last := l.Lists[len(l.Lists)-1]
+		l.Late = last.Asked >= l.Since+in.Bounds.Sync
+		since, endsDead := deadSince[listed{l.ID, last}]
+		isOnlyDead := endsDead && since <= l.Span.From
+		if isEphemeral := lists.Owners[l.ID] != ""; isEphemeral && l.Late && !isOnlyDead {
+			all = append(all, flaw{l, "stale", in.Design().PathOf(!byRaft[l.Since])})
+		}
 	}
-	// The subscribers of a roll call stay at a node that is cut off, so they count only if they never caught up.
-	all = slices.DeleteFunc(all, func(f flaw) bool { return f.ofRollCall && f.Lists[0].Pushed() && !f.ToTheEnd })
 	slices.SortStableFunc(all, func(a, b flaw) int { return cmp.Compare(a.Span.From, b.Span.From) })
 	return all
 }
@@ -99,14 +90,13 @@ func (t *tabulator) worstFlaw(during facts.Span, selects func(*flaw) bool) *acco
 	}
 	stays := func(f *flaw) bool { return f.Late && f.ToTheEnd && during.To == t.in.End() }
 	compare := func(a, b *flaw) int {
-		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late), trueFirst(!a.ofRollCall, !b.ofRollCall))
+		return cmp.Or(trueFirst(stays(a), stays(b)), trueFirst(a.Late, b.Late))
 	}
 	worst := slices.MinFunc(all, func(a, b *flaw) int {
 		return cmp.Or(compare(a, b), cmp.Compare(b.Span.Length(), a.Span.Length()))
 	})
 	found := &account.Flawed{
-		Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late, OfRollCall: worst.ofRollCall,
-		WholeFrom: worst.Span.From,
+		Flaw: worst.name, ToTheEnd: stays(worst), WithinLease: !worst.Late, WholeFrom: worst.Span.From,
 	}
 	instances := map[facts.InstanceID]bool{}
 	for _, f := range all {

@@ -117,7 +117,7 @@ func (a Adviser) first(preconditions ...precondition) Advice {
 var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseFaultRemains:    {faultsEnd},
 	verdict.CauseNoMajority:      {faultsEnd},
-	verdict.CauseLoadStopped:     {loadOutlastsRecovery, hasLastRollCall},
+	verdict.CauseLoadStopped:     {callsAfterRecovery},
 	verdict.CauseTooManyOrders:   {searchable},
 	verdict.CauseFaultSkipped:    {stepTakesEffect},
 	verdict.CauseFaultIdle:       {stepTakesEffect},
@@ -255,44 +255,20 @@ func outlastsRecovery(a Adviser) Advice {
 	return a.lasts(max(a.Settled, a.Load.WarmUp) + 2*a.Bounds.Sync)
 }
 
-// loadOutlastsRecovery asks for clients that still call after the cluster has recovered.
-func loadOutlastsRecovery(a Adviser) Advice {
-	stop := a.Settled + 2*a.Bounds.Sync
-	switch {
-	case !a.Recovers:
-		return Advice{}
-	case a.Load.Stop == 0 || a.Load.Stop >= stop:
-		return a.lasts(stop + a.quiet())
-	}
-	return a.within(stop+a.quiet(), setTo("load.stop", stop))
-}
-
-// hasLastRollCall asks for a roll call after the recovery. Other clients stay with the node that last served them, so
-// they may never try again where they have failed, however long they call.
-func hasLastRollCall(a Adviser) Advice {
+// callsAfterRecovery asks for steady calls that continue after the recovery. Other clients stay with the node that last
+// served them, so they may never try again where they have failed, however long they call.
+func callsAfterRecovery(a Adviser) Advice {
 	registers := a.Load.Registers(true) || a.Load.Registers(false)
 	if !a.Recovers || !registers {
 		return Advice{}
 	}
-	from, wait := a.calmFrom()+time.Second, a.Bounds.Sync+2*time.Second
-	var last model.RollCall
-	if calls := a.Load.RollCalls; len(calls) > 0 {
-		last = calls[len(calls)-1]
+	calls := a.Load.Migrated().SteadyCalls
+	hold := max(calls.Hold, a.Bounds.Sync+a.Load.ObserveInterval)
+	end := max(a.calmFrom(), calls.From) + 3*hold
+	if calls.Interval > 0 {
+		return a.lasts(end)
 	}
-	hasNoEnd := last.From > 0 && last.For == 0
-	switch {
-	case last.From >= a.LastStep && last.From > 0:
-		if longer := a.lasts(last.From + last.Wait + a.quiet()); longer.exists() {
-			return longer
-		}
-		return Advice{suspicion: "no value of load.stop or lasts helps, because even the last of load.roll_calls " +
-			"did not make that call there"}
-	case hasNoEnd:
-		return Advice{rewrite: "move the last of load.roll_calls to " + wholeSeconds(from)}
-	}
-	from = max(from, last.From+last.For)
-	return a.within(from+wait+a.quiet(), addTo("load.roll_calls", "{from: %s, wait: %s, update: true}",
-		wholeSeconds(from), wholeSeconds(wait)))
+	return a.within(end, setTo("load.steady_calls.interval", time.Second))
 }
 
 // within asks for an edit that names a time, and for a run that lasts until end. A file is checked against its own

@@ -55,7 +55,7 @@ func silences(in Input) (all []event) {
 	clientsFrom := map[time.Duration][]string{}
 	for client, periods := range facts.Silences(in.History, in.End) {
 		for _, s := range periods {
-			if from := s.From.Round(time.Second / 10); !model.OfRollCall(client, model.Service{}) {
+			if from := s.From.Round(time.Second / 10); !model.IsSteady(client) {
 				clientsFrom[from] = append(clientsFrom[from], client)
 			}
 		}
@@ -75,7 +75,7 @@ func silences(in Input) (all []event) {
 // serverDeaths describes the servers of persistent instances that stopped listening.
 func serverDeaths(in Input) (all []event) {
 	for i := range in.History.Records {
-		if r := &in.History.Records[i]; r.Call == model.ServerGone && !model.OfRollCall(r.Client, r.Service) {
+		if r := &in.History.Records[i]; r.Call == model.ServerGone && !model.IsSteady(r.Client) {
 			text := fmt.Sprintf("The server of a persistent instance stopped at %s.", words.Tenths(r.T))
 			all = append(all, newEvent(account.Death, span{From: r.T, To: r.T}, text))
 		}

@@ -20,6 +20,8 @@ type Impact struct {
 	// AtLeast is set if Value is a lower bound: it was still growing when the run or the load ended, no call met some
 	// fault, or the impact is about lists and nobody could list for a while.
 	AtLeast bool `json:"at_least,omitempty"`
+	// UpTo, if not 0, is the upper end of a range that begins at Value. Calls were too rare to narrow an outage down.
+	UpTo float64 `json:"up_to,omitempty"`
 	// NeverRecovered is set for an outage that never ended, at nodes that should recover. Value is then a lower bound.
 	NeverRecovered bool `json:"never_recovered,omitempty"`
 	// AtNodes and AtSubscribers are the values in the lists of nodes and of subscribers alone. Each is nil if the
@@ -92,6 +94,9 @@ func (i Impact) String() string {
 	}
 	if i.AtLeast {
 		return "at least " + FormatImpact(i.Value, i.Unit)
+	}
+	if i.UpTo > 0 {
+		return FormatImpact(i.Value, i.Unit) + " to " + FormatImpact(i.UpTo, i.Unit)
 	}
 	return FormatImpact(i.Value, i.Unit)
 }

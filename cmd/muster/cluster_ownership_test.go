@@ -125,7 +125,7 @@ func (c targetCase) test(t *testing.T) {
 		scenario, err := scenarios.Parse(ran.Details)
 		require.NoError(t, err)
 		require.Contains(t, output.String(), fmt.Sprintf("takes about %.0f s", scenario.Lasts.Seconds()+4))
-		require.Contains(t, successfulCalls(t, out, model.RollCallPrefix), model.Register)
+		require.Contains(t, successfulCalls(t, out, model.PinnedPrefix), model.Register)
 	}
 	require.Subset(t, successfulCalls(t, out, ""), c.calls)
 }

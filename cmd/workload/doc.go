@@ -30,7 +30,6 @@
 //
 // The same program runs natively and on a simulated machine. On SIGINT, on SIGTERM and after --for, it records pending
 // operations as unknown or failed and exits. SIGUSR1 makes the clients stop as they do at Load.Stop.
-// Without --operations, SIGUSR2 begins the next of Load.RollCalls at once.
 //
 // A stage starts it next to the nodes, and checkers read its output. It must not know about faults or judge responses.
 //

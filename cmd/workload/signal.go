@@ -29,10 +29,3 @@ func stopSignal(ctx context.Context) *atomic.Bool {
 	}()
 	return stopped
 }
-
-// cueSignal returns a channel that receives SIGUSR2.
-func cueSignal() <-chan os.Signal {
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGUSR2)
-	return signals
-}

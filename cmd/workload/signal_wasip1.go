@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"os"
 	"sync/atomic"
 )
 
@@ -14,6 +13,3 @@ func signalContext(ctx context.Context) (context.Context, context.CancelFunc) {
 
 // stopSignal returns nil: simulated clients stop only at Load.Stop.
 func stopSignal(context.Context) *atomic.Bool { return nil }
-
-// cueSignal returns nil: simulated roll calls begin only at their times.
-func cueSignal() <-chan os.Signal { return nil }

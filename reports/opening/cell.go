@@ -146,9 +146,7 @@ func callsCell(cell account.Cell, c account.Column) Cell {
 		return stuckCell(cell)
 	case !cell.WasTried():
 		return plain(unknown, "no calls")
-	case total == 0 && !cell.WasServed():
-		return plain(stopped, "none succeeded").inFull("test calls failed")
-	case total > 0 && cell.Failed+cell.Open == total && !cell.WitnessServed:
+	case !cell.WasServed():
 		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
 	case len(cell.Stopped) > 0:
 		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped))
@@ -196,10 +194,6 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 	unserved := cell.Failed + cell.Open
 	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
 	switch {
-	case total == 0 && cell.WitnessUnserved:
-		rest = plain(impaired, "some test calls failed")
-	case total == 0:
-		rest = rest.inFull("test calls succeeded")
 	case unserved == 1:
 		rest = plain(impaired, "one failed").inFull("1 of %d failed", total)
 	case unserved > 1:
@@ -212,7 +206,7 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 	case total == 1:
 		rest = rest.inFull("1 of 1 succeeded")
 	}
-	if onlyWaited := unserved == 0 && !cell.WitnessUnserved; cell.Outage == 0 || onlyWaited {
+	if onlyWaited := unserved == 0; cell.Outage == 0 || onlyWaited {
 		return rest
 	}
 	outage := outageCell(impaired, cell, c)
@@ -246,10 +240,6 @@ func outageCell(s state, cell account.Cell, c account.Column) Cell {
 func listsCell(f account.Flawed, c account.Column) Cell {
 	instances := words.Counted(f.Instances, f.Flaw+" instance")
 	few := fmt.Sprint(f.Instances, " ", f.Flaw)
-	if f.OfRollCall {
-		instances = f.Flaw + " test instances"
-		few = instances
-	}
 	longest := Length(f.Whole)
 	switch {
 	case f.WithinLease: // the system works as it should

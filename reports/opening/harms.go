@@ -103,7 +103,7 @@ func PlaceOf(h account.Harm) string {
 		return namesOf(h.Zones)
 	case !h.AtSubscribers:
 		return namesOf(h.Place)
-	case len(h.Place) > maxNames || h.Count == 0: // a witness has no name that users know
+	case len(h.Place) > maxNames:
 		return words.Counted(len(h.Place), "subscriber")
 	case len(h.Place) > 1:
 		return "subscribers " + namesOf(h.Place)
@@ -129,12 +129,9 @@ func WhatOf(h account.Harm) string {
 			calls = append(calls, words.Counted(c.Count, callNoun(c.Use)))
 		}
 	}
-	counted := cmp.Or(words.ListOf(calls), "test calls")
+	counted := words.ListOf(calls)
 	switch h.Kind {
 	case account.Stopped:
-		if h.Count == 0 {
-			return fmt.Sprintf("no test %s succeeded for %s", stoppedNoun(h), length)
-		}
 		return fmt.Sprintf("no %s succeeded for %s, and %d failed", stoppedNoun(h), length, h.Count)
 	case account.Failed:
 		return fmt.Sprintf("%s failed over %s", counted, length)
@@ -143,9 +140,6 @@ func WhatOf(h account.Harm) string {
 	}
 	w := flawWords[h.Kind]
 	subject := words.Counted(h.Count, w.noun) + " " + words.Were(h.Count)
-	if h.Count == 0 {
-		subject = "test instances were"
-	}
 	return fmt.Sprintf("%s %s for up to %s", subject, w.state, length)
 }
 

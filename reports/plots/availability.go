@@ -98,7 +98,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 	return render("availability", "Whether clients were served",
 		"The share of the operations invoked in each "+period+" that succeeded, failed or had an unknown outcome; "+
 			"grey means that nobody called. The bar on top marks the periods in which none succeeded at any node that "+
-			"was tried. muster's test calls are included.",
+			"was tried.",
 		newFaultLabels(t), panels...)
 }
 

@@ -94,6 +94,9 @@ const (
 	pushEvery = 500 * time.Millisecond
 )
 
+// steadyKinds is about how many calls the steady clients make in an interval, at one place.
+const steadyKinds = 5
+
 // providerInstances is about how many instances a provider has.
 const providerInstances = 3
 
@@ -130,6 +133,8 @@ func (r Run) Calls() Sources {
 		{"load.operations_per_second", r.operations()},
 		{"load.heartbeat_interval", float64(l.EphemeralInstances()+variety.Providers) * times(running, l.BeatInterval)},
 		{"load.observe_interval", float64(r.Nodes*observed) * times(running, l.ObserveInterval)},
+		{"load.steady_calls.interval", steadyKinds * float64(r.Nodes) * times(running, l.SteadyCalls.Interval)},
+		{"load.steady_calls.roaming_interval", steadyKinds * times(running, l.SteadyCalls.RoamingInterval)},
 		{"load.failover_probe", times(busy, l.FailoverProbe)},
 		{"load.variety.maintenance", times(busy, variety.Maintenance)},
 		{"load.variety.rival_pace",
@@ -154,7 +159,8 @@ func (r Run) Instances() int {
 
 // Writes returns the number of registrations and other writes, without heartbeats.
 func (r Run) Writes() int {
-	return r.Instances() + int((1-r.Load.ReadShare)*r.operations()+times(r.busy(), r.Load.FailoverProbe))
+	return r.Instances() + int((1-r.Load.ReadShare)*r.operations()+times(r.busy(), r.Load.FailoverProbe)+
+		2*float64(max(r.Nodes, 3)+1)*times(r.running(), r.Load.SteadyCalls.Interval))
 }
 
 // recorded is like Calls, with the registrations, and the heartbeats that are repeated. A connection repeats none.

@@ -206,7 +206,8 @@ func seenInTheEnd(
 	in history.Input, t reach.Times, writes map[facts.InstanceID][]facts.Action, ids []facts.InstanceID,
 ) (seen int, unheard conclude.Doubt) {
 	for _, id := range ids {
-		if !slices.ContainsFunc(writes[id], facts.Action.Acknowledged) {
+		isNeverObserved := id.Service.IsSteady() && reach.Of(in).Observed(false)[id.Service] == nil
+		if isNeverObserved || !slices.ContainsFunc(writes[id], facts.Action.Acknowledged) {
 			continue
 		}
 		last := slices.MaxFunc(writes[id], func(a, b facts.Action) int { return cmp.Compare(a.Returned, b.Returned) })

@@ -31,8 +31,8 @@ func (g *Groups) markGaps(views []*facts.View) {
 		for i, at := range all[1:] {
 			gap := facts.Span{From: views[all[i]].Asked, To: views[at].Asked}
 			usual := facts.Percentile(gaps, 50)
-			if len(g.Load.Lulls) > 0 {
-				usual = max(g.Load.ObserveIntervalAt(gap.From-g.Load.ObserveInterval), g.Load.ObserveIntervalAt(gap.To))
+			if len(g.Load.Lulls) > 0 { // the observers of such a stored run listed this rarely during a lull
+				usual = max(usual, 2*time.Second)
 			}
 			if resumes := gap.Length() > 2*usual && !g.Calm(gap); resumes != views[at].Resumes {
 				views[at] = new(*views[at]) // an input with other groups may share the view

@@ -166,7 +166,7 @@ func (f *failures) add(o *model.Operation) {
 	}
 	if len(all) == 0 {
 		isAnsweredScript := o.Invoked.Call == model.Send && o.Completed.Status != 0 // it may be meant to be refused
-		if o.Completed.Phase != model.OK && !isAnsweredScript && !account.IsWitness(o) {
+		if o.Completed.Phase != model.OK && !isAnsweredScript {
 			f.failedCount++
 		}
 		return
@@ -198,11 +198,11 @@ func (f *failures) add(o *model.Operation) {
 	owed := f.count(o, took)
 	exempt := !owed && !answered && f.owes(o, took)
 	// Other clients write settings too rarely to show each recovery.
-	isWitness := !history.WritesSettings(o) || model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
+	isWitness := !history.WritesSettings(o) || model.IsSteady(o.Invoked.Client)
 	if !exempt && isWitness {
 		f.noteAttempt(o, took, answered)
 	}
-	if !answered && !account.IsWitness(o) {
+	if !answered {
 		f.failedCount++
 	}
 	if owed && f.misread(o, took) {

@@ -30,8 +30,6 @@ import (
 type witnesses struct {
 	// changed is when a fault that needs a recovery last began or ended.
 	changed time.Duration
-	// lastRollCall is when a roll call was under way after that, or never.
-	lastRollCall time.Duration
 	// uses are in the order of their first attempts.
 	uses []*use
 }
@@ -49,7 +47,7 @@ type use struct {
 type attempts struct {
 	// served is the last that succeeded. first and last are the failures since then. Each may be nil.
 	served, first, last *model.Operation
-	// witnessed is set if one succeeded after the bound, or in a roll call after the last change.
+	// witnessed is set if one succeeded after the bound.
 	witnessed bool
 }
 
@@ -62,11 +60,6 @@ func newWitnesses(in history.Input) (w witnesses) {
 	for _, exit := range in.Plan.Exits {
 		w.changed = max(w.changed, exit.At)
 	}
-	w.lastRollCall = facts.Never
-	load, _ := in.Load()
-	if calls := load.RollCalls; len(calls) > 0 && calls[len(calls)-1].For == 0 {
-		w.lastRollCall = max(w.changed, calls[len(calls)-1].From)
-	}
 	return w
 }
 
@@ -77,7 +70,7 @@ func useOf(o *model.Operation) string {
 	switch {
 	case r.Call == model.Heartbeat:
 		return "heartbeats"
-	case r.Call == model.Update && !r.Ephemeral && model.OfRollCall(r.Client, r.Service):
+	case r.Call == model.Update && !r.Ephemeral && model.IsSteady(r.Client):
 		return "persistent updates"
 	case r.Call == model.Update:
 		return "updates"
@@ -118,8 +111,7 @@ func (f *failures) noteAttempt(o *model.Operation, took facts.Span, answered boo
 		a.last = o
 		return
 	}
-	inRollCall := took.From >= w.lastRollCall && model.OfRollCall(o.Invoked.Client, o.Invoked.Service)
-	*a = attempts{served: o, witnessed: a.witnessed || inRollCall || took.From >= f.Times.SettledAt}
+	*a = attempts{served: o, witnessed: a.witnessed || took.From >= f.Times.SettledAt}
 	u.served = took.From
 }
 

@@ -58,7 +58,7 @@ func Measure(folder run.Folder) (Outage, error) {
 			run.CommandLine("muster", "check", string(folder)))
 	}
 	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
-		return model.OfRollCall(r.Client, r.Service)
+		return r.Service.IsSteady()
 	})
 	operations := history.Operations()
 	outage := Outage{

@@ -214,15 +214,10 @@ func countFaults(c candidate) int {
 
 func (s *subject) Controls(reduced candidate) (controls []diagnose.Control[cases.Setup]) {
 	s.faults = countFaults(reduced)
-	for i, call := range reduced.Load.Load.RollCalls {
-		if call.Expiry {
-			control := diagnose.Control[cases.Setup]{
-				Case: reduced.Clone(), Text: fmt.Sprintf("the silence of muster's own test client from %v", call.From),
-			}
-			control.Case.Load.Load.RollCalls = slices.Clone(reduced.Load.Load.RollCalls)
-			control.Case.Load.Load.RollCalls[i].Expiry = false
-			controls = append(controls, control)
-		}
+	if reduced.Load.Load.SteadyCalls.Deaths {
+		control := diagnose.Control[cases.Setup]{Case: reduced.Clone(), Text: "the deaths among the steady calls"}
+		control.Case.Load.Load.SteadyCalls.Deaths = false
+		controls = append(controls, control)
 	}
 	for fewer, what := range reduce.WithoutEachPause(cases.Scenario(reduced)) {
 		controls = append(controls, diagnose.Control[cases.Setup]{Case: cases.Of(fewer, reduced.Seed), Text: what})

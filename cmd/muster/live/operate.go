@@ -118,7 +118,6 @@ func (s Session) forOperator(job scenarios.Job, noStatus bool) scenarios.Job {
 	if noStatus {
 		job = withoutLeaderChange(job)
 	}
-	job.Scenario.Load.Lulls = nil
 	job.Folder = runs.Stamped(job.Folder, time.Now())
 	return job
 }

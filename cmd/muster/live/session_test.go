@@ -193,7 +193,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 		scenarios.At(time.Second, scenarios.Pause(scenarios.Follower)),
 		scenarios.At(2*time.Second, scenarios.Resume(scenarios.Victims)))
 	r.Scenario.Lasts, r.Scenario.Load.Stop = 3500*time.Millisecond, 2500*time.Millisecond
-	r.Scenario.Load.RollCalls = []model.RollCall{{From: 2100 * time.Millisecond, Wait: time.Second / 4}}
+	r.Scenario.Load.SteadyCalls = model.SteadyCalls{Interval: time.Second / 2, Hold: time.Second}
 	_, wait := r.start()
 	require.Equal(t, exit.OK, wait(), r.output())
 
@@ -209,12 +209,11 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.NoError(t, err)
 	called := map[string]bool{}
 	for _, record := range history.Records {
-		if strings.HasPrefix(record.Client, model.RollCallPrefix) && record.Phase == model.Invoke {
-			require.Greater(t, record.T, faults[0].Until, "the slow command postponed the roll call too")
+		if model.IsPinned(record.Client) && record.Phase == model.Invoke && record.T > faults[0].Until {
 			called[record.Node] = true
 		}
 	}
-	require.Len(t, called, 3, "the roll call uses each node")
+	require.Len(t, called, 3, "the steady calls outlast a fault that a slow command has postponed")
 	require.Contains(t, ran.Replay, "--commands")
 	require.Contains(t, ran.Replay, "--allow-faults")
 	log, err := os.ReadFile(folder.Path(run.LogsFolder, commandsLog+".jsonl"))

@@ -55,8 +55,6 @@ type targetStage struct {
 	faults    map[int]*fault
 	failed    []run.Injection
 	postponed time.Duration
-	// rollCalls counts those that have begun.
-	rollCalls int
 }
 
 // reportEvery is how often a watch prints that it is still running.
@@ -85,10 +83,6 @@ func (s *targetStage) Boot(
 		s.Listen(s.trackObservers)
 	}
 	deployment.Load.Stop = 0 // see Advance
-	deployment.Load.RollCalls = slices.Clone(deployment.Load.RollCalls)
-	for i := range deployment.Load.RollCalls {
-		deployment.Load.RollCalls[i].From += MaxWatch
-	}
 	machines, err := s.Target.Boot(ctx, deployment, recorder)
 	if err != nil {
 		return nil, err
@@ -184,8 +178,7 @@ func (s *targetStage) stopAt() time.Duration {
 	return s.scenario.Load.Stop + s.postponed
 }
 
-// Advance sleeps until a true time. It also begins the roll calls and stops the load, because the clients cannot know
-// those times in advance.
+// Advance sleeps until a true time. It also stops the load, because the clients cannot know that time in advance.
 func (s *targetStage) Advance(ctx context.Context, until time.Duration) error {
 	if err := s.Target.Advance(ctx, until); err != nil {
 		return err
@@ -194,13 +187,6 @@ func (s *targetStage) Advance(ctx context.Context, until time.Duration) error {
 		return *failure
 	}
 	now, watches := s.Now(), s.watches()
-	if calls := s.scenario.Load.RollCalls[s.rollCalls:]; len(calls) > 0 && now >= calls[0].From+s.postponed {
-		s.rollCalls++
-		s.say("trying every kind of call at each node")
-		if err := s.CallRoll(); err != nil {
-			return err
-		}
-	}
 	switch {
 	case watches && closed(s.session.Hurry):
 		return errHurried

@@ -12,7 +12,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
-	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
 	"muster/model/run"
@@ -43,7 +42,7 @@ func TestRealRegistry(t *testing.T) {
 	}
 	scenario.Cluster = scenario.Cluster.WithSpares(1)
 	scenario.Expect = scenarios.Expect{verdict.Linearizable: verdict.Holds, verdict.Durable: verdict.Holds}
-	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
+	scenario, err = inRealTime(etcd.Registry{}, scenario)
 	require.NoError(t, err)
 
 	stage := newStage(Options{
@@ -79,7 +78,7 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	scenario := brief()
 	scenario.Plan = nil
 	scenario.Expect = scenarios.Expect{verdict.NoLoss: verdict.Holds, verdict.Durable: verdict.Holds}
-	scenario, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
+	scenario, err = inRealTime(etcd.Registry{}, scenario)
 	scenario = fit.OnRunningNodes(scenario, len(addresses))
 	require.NoError(t, err)
 	stage := NewTarget(TargetOptions{

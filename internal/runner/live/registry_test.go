@@ -12,6 +12,7 @@ import (
 	"muster/internal/runner/system/fit"
 	"muster/model"
 	"muster/model/run"
+	"muster/registries"
 	"muster/registries/consul"
 	"muster/registries/etcd"
 	"muster/registries/eureka"
@@ -19,22 +20,28 @@ import (
 	"muster/scenarios"
 )
 
+// inRealTime fits a scenario to a registry on real processes.
+func inRealTime(registry registries.Registry, s scenarios.Scenario) (scenarios.Scenario, error) {
+	s, _, err := fit.Adapt(system.Registry(registry, "").OnProcesses(), s)
+	return s, err
+}
+
 // A scenario asks of a registry what that promises, and no more.
 func TestForRegistry(t *testing.T) {
 	killed, err := scenarios.Find("leader-killed")
 	require.NoError(t, err)
 
-	fitted, err := fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), killed)
+	fitted, err := inRealTime(etcd.Registry{}, killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, killed.Expect.Without(verdict.Steady).Without(verdict.Probed), fitted.Expect,
 		"etcd promises the rest")
 	require.Equal(t, killed.Plan[0], fitted.Plan[0])
-	require.Equal(t, killed.Plan[1].At-19*time.Second, fitted.Plan[1].At, "its instances expire that much sooner")
+	require.Greater(t, fitted.Plan[1].At, killed.Plan[0].At+25*time.Second+fitted.Bounds.RemovedAfter, "a lease can end")
 	require.Equal(t, []history.Condition{history.LeaderChanged}, fitted.Sometimes)
 	require.Equal(t, 15*time.Second, fitted.Bounds.RemovedAfter)
 
-	fitted, err = fit.ToContractInRealTime(system.Registry(eureka.Registry{}, ""), killed)
+	fitted, err = inRealTime(eureka.Registry{}, killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.NotContains(t, fitted.Expect, verdict.Linearizable)
@@ -45,7 +52,7 @@ func TestForRegistry(t *testing.T) {
 	require.Equal(t, []scenarios.Role{scenarios.Any}, fitted.Plan[0].Fault.On, "nobody leads")
 	require.Equal(t, []scenarios.Role{scenarios.Leader}, killed.Plan[0].Fault.On, "the scenario itself is as it was")
 
-	fitted, err = fit.ToContractInRealTime(system.Registry(consul.Registry{}, ""), killed)
+	fitted, err = inRealTime(consul.Registry{}, killed)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.Equal(t, 50*time.Second, fitted.Bounds.Converge)
@@ -53,12 +60,12 @@ func TestForRegistry(t *testing.T) {
 
 	drawn, err := scenarios.Find("anything-goes")
 	require.NoError(t, err)
-	fitted, err = fit.ToContractInRealTime(system.Registry(eureka.Registry{}, ""), drawn)
+	fitted, err = inRealTime(eureka.Registry{}, drawn)
 	require.NoError(t, err)
 	require.NoError(t, fitted.Validate())
 	require.NotContains(t, fitted.Expect, verdict.NoLoss, "faults that the seed draws are faults, too")
 
-	fitted, err = fit.ToContractInRealTime(system.Registry(nacos.Registry{}, ""), killed)
+	fitted, err = inRealTime(nacos.Registry{}, killed)
 	require.NoError(t, err)
 	require.Equal(t, []model.ReadMode{model.ReadLocal}, fitted.Load.ReadModes)
 	require.NotContains(t, fitted.Expect, verdict.Linearizable)
@@ -67,7 +74,7 @@ func TestForRegistry(t *testing.T) {
 	for name, why := range map[string]string{"connections-move": "gRPC", "members-change": ""} {
 		scenario, err := scenarios.Find(name)
 		require.NoError(t, err)
-		_, err = fit.ToContractInRealTime(system.Registry(etcd.Registry{}, ""), scenario)
+		_, err = inRealTime(etcd.Registry{}, scenario)
 		if why == "" {
 			require.NoError(t, err, "unsupported faults are skipped with a reason")
 			continue

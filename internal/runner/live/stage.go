@@ -123,7 +123,7 @@ func (s *Stage) Boot(
 	if err != nil {
 		return nil, fmt.Errorf("live stage: %w", err)
 	}
-	probes := deployment.Load.Servers > 0 || deployment.Load.ProbesInRollCall() || s.system.Can.ProbeInstances
+	probes := deployment.Load.Servers > 0 || deployment.Load.SteadyCalls.Servers || s.system.Can.ProbeInstances
 	if l, shared := s.host.(*loopback); shared && probes {
 		// Health checks would probe the clients' made-up addresses on the host's real network.
 		return nil, fmt.Errorf("live stage: %w", probing(l.reason))

@@ -197,11 +197,6 @@ func (t *Target) Listen(heard func(run.LogLine)) { t.heard = heard }
 // StopLoad makes the clients stop as they do at Load.Stop, each within one heartbeat interval.
 func (t *Target) StopLoad() error { return t.clients.notify(syscall.SIGUSR1, "stop their operations") }
 
-// CallRoll makes the clients begin the next of Load.RollCalls now.
-func (t *Target) CallRoll() error {
-	return t.clients.notify(syscall.SIGUSR2, "try every call at each node")
-}
-
 // Namespace returns the namespace that the clients write to.
 func (t *Target) Namespace() string { return t.data.Namespace() }
 

@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 
+	"muster/checker/verdict"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
+	"muster/model"
 	"muster/model/filelock"
 	"muster/model/host"
 	"muster/scenarios"
@@ -102,7 +104,8 @@ func (c Cluster) FitWithoutFaults(scenario scenarios.Scenario) (scenarios.Scenar
 // must remove again.
 func (c Cluster) Expecting(scenario scenarios.Scenario) scenarios.Scenario {
 	if c.Watches {
-		scenario = scenario.WithoutRollCalls() // it has no bounds to wait for
+		scenario.Load.SteadyCalls = model.SteadyCalls{} // a watch ends when its user says, and not when they are done
+		scenario.Expect = scenario.Expect.Without(verdict.Expiry).Without(verdict.Pushed)
 		scenario.Plan = scenarios.Plan{scenarios.At(0, scenarios.Kill(scenarios.Any))}
 	}
 	return scenario

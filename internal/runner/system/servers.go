@@ -48,7 +48,7 @@ func OwnNode() Description {
 	}
 	d.Can.Simulate = true
 	d.Can.Upgrade = true // to a copy of itself
-	d.Can.ProbeInRollCalls = true
+	d.Can.ServeAsOwnNode = true
 	d.Can.SpeakNacos = true
 	d.Can.StandInForProvider = true
 	return d
@@ -66,7 +66,7 @@ func Node(program Program) Description {
 	d.Weaknesses = scenarios.NodeWeaknesses(true)
 	isCheckout := isOwnNode(program.Package) // an edit does not release muster's node from its promises
 	d.Traits.WritesToLeader = isCheckout
-	d.Can.ProbeInRollCalls = isCheckout
+	d.Can.ServeAsOwnNode = isCheckout
 	if !isCheckout {
 		dropOwnPromises(d.Traits)
 		d.Server.Settings.Smallest = nil // it has declared none

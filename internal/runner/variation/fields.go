@@ -36,10 +36,8 @@ type field struct {
 	absent bool
 }
 
-// isDerived reports whether the field is part of a period that muster derives from the plan.
-func (f field) isDerived() bool {
-	return strings.HasPrefix(f.path, "load.roll_calls[") || strings.HasPrefix(f.path, "load.lulls[")
-}
+// isDerived reports whether the field is one of the steady calls, which muster derives.
+func (f field) isDerived() bool { return strings.HasPrefix(f.path, "load.steady_calls.") }
 
 // isFaultLength reports whether the field is the "for" of a step.
 func (f field) isFaultLength() bool { return strings.HasSuffix(f.path, ".fault.for") }
@@ -109,7 +107,7 @@ func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ erro
 		// The periods that muster derives would make "from" and "for" ambiguous in every scenario.
 		// So would each fault that has no "for".
 		isUnsetFor := f.isFaultLength() && f.value.IsZero()
-		hidden := (f.isDerived() || isUnsetFor) && !strings.Contains(name, "[")
+		hidden := f.isDerived() && !strings.Contains(name, "steady_calls") || isUnsetFor && !strings.Contains(name, "[")
 		if strings.HasSuffix(f.path, "."+name) && !hidden {
 			found = append(found, f)
 		}

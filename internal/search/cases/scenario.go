@@ -18,6 +18,7 @@ func Of(s scenarios.Scenario, seed uint64) Case[Setup] {
 		phase.Faults = append(phase.Faults, Fault{At: step.At, Fault: step.Fault})
 	}
 	s.Plan, s.Lasts = nil, 0
+	s.Load = s.Load.Migrated()
 	return Case[Setup]{seed, []Phase{phase}, Setup(s)}
 }
 
@@ -40,32 +41,7 @@ func Scenario(c Case[Setup]) scenarios.Scenario {
 
 // Moved implements Load.
 func (s Setup) Moved(to func(time.Duration) time.Duration) Setup {
-	pause := func(from, lasts *time.Duration) { *from, *lasts = to(*from), to(*from+*lasts)-to(*from) }
-	l := &s.Load
-	l.WarmUp, l.Stop = to(l.WarmUp), to(l.Stop)
-	l.Silences, l.Outages = slices.Clone(l.Silences), slices.Clone(l.Outages)
-	for i := range l.Silences {
-		pause(&l.Silences[i].From, &l.Silences[i].For)
-	}
-	for i := range l.Outages {
-		pause(&l.Outages[i].From, &l.Outages[i].For)
-	}
-	l.RollCalls = slices.Clone(l.RollCalls)
-	for i := range l.RollCalls {
-		pause(&l.RollCalls[i].From, &l.RollCalls[i].For)
-	}
-	l.Lulls = slices.Clone(l.Lulls)
-	for i := range l.Lulls {
-		pause(&l.Lulls[i].From, &l.Lulls[i].For)
-	}
-	l.Scripted = slices.Clone(l.Scripted)
-	for i := range l.Scripted {
-		actions := slices.Clone(l.Scripted[i].Actions)
-		for j, action := range actions {
-			actions[j].At, actions[j].Until = to(action.At), to(action.Until)
-		}
-		l.Scripted[i].Actions = actions
-	}
+	s.Load = s.Load.Moved(to)
 	return s
 }
 
@@ -80,7 +56,8 @@ func (s Setup) Until(end time.Duration) Setup {
 	if s.Load.Variety.QuietFrom >= end {
 		s.Load.Variety.QuietFrom, s.Load.Variety.QuietFor = 0, 0
 	}
-	tooLate := func(call model.RollCall) bool { return call.From >= end }
-	s.Load.RollCalls = slices.DeleteFunc(slices.Clone(s.Load.RollCalls), tooLate)
+	if s.Load.SteadyCalls.From >= end {
+		s.Load.SteadyCalls = model.SteadyCalls{}
+	}
 	return s
 }

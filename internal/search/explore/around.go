@@ -132,7 +132,7 @@ func (g *Generator) vary(parent Case, at time.Duration, random *rand.Rand) Case 
 	case way == 1 && at > parent.from() && at < parent.load().Stop && parent.variety().QuietFor == 0:
 		// No later write hides what happened.
 		parent.load().Stop = max(parent.from(), at-time.Second)
-		parent.callRoll()
+		parent.schedule(g.space.system())
 		return parent
 	case way == 2:
 		parent = g.similar(parent, random)

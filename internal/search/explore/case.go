@@ -229,6 +229,8 @@ const (
 	judgedFor = 8 * time.Second
 	// rareObservations is the longest interval of observers with which two rounds fit into judgedFor.
 	rareObservations = 7 * time.Second / 2
+	// steadyInterval is the pace of the steady calls. A search cannot afford the usual one.
+	steadyInterval = 4 * time.Second
 	// workAfter is how long clients usually continue after the faults.
 	workAfter = 3 * time.Second
 	// shortFaults is the maximum period of faults, in seconds, in a case that is not slow.
@@ -316,9 +318,9 @@ func (s Space) useProtocol(c *Case, random *rand.Rand) {
 // impossible, or leaves nothing to judge.
 func (s Space) complete(c *Case, random *rand.Rand) bool {
 	if c.provides() && s.has(subscriptions) {
-		c.expect(verdict.Pushed) // of the roll call
+		c.expect(verdict.Pushed) // of the steady calls
 	}
-	c.schedule()
+	c.thinLoad()
 	return s.unfitted || s.fit(c, random)
 }
 
@@ -354,7 +356,7 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 	}
 	s.ignore(c)
 	c.dropUnpromised()
-	c.callRoll()
+	c.schedule(d)
 	if slices.Contains(s.Ignored, verdict.Linearizable) { // Durable relies on such reads, too
 		c.Scenario.Load.ReadModes = []model.ReadMode{model.ReadLocal}
 	}
@@ -396,24 +398,37 @@ func newCase(random *rand.Rand) Case {
 	return c
 }
 
-// schedule makes the run last until the effects of its last event are due, and slows the clients of a long run.
-func (c *Case) schedule() {
-	load, bounds := c.load(), history.DefaultBounds()
-	due := max(c.Scenario.Lasts, c.settled(), load.Stop+time.Second)
-	if load.Variety.Leases {
-		bounds.RemovedAfter += 10 * time.Second // the longest that clients draw
+// schedule gives a fitted case its steady calls, and the length that it needs. Neither depends on the plan, because the
+// variations of a case must share its load.
+func (c *Case) schedule(d system.Description) {
+	if c.Allowed != nil || c.Scenario.Applications.Any() { // they have their own length
+		return
 	}
-	for _, silence := range load.Silences {
-		due = max(due, max(silence.From, c.settled())+bounds.RemovedAfter+bounds.ExpirySlack/2)
+	s := c.Scenario
+	s.Draw = &scenarios.Draw{Until: c.Until}
+	if !c.heals() {
+		s.Draw = nil
+		s.Plan = scenarios.Plan{scenarios.At(c.Until, *c.Standing)}
 	}
-	if c.hasVisitors() { // most have died by the end of the recovery
-		due = max(due, c.settled()+bounds.RemovedAfter+bounds.ExpirySlack/2)
+	if !c.Fuzz {
+		calls := model.SteadyCalls{Interval: steadyInterval}
+		if s.Load.Stop <= c.Until { // a write may repair a stale list before it is judged
+			calls.From = c.Until + s.Bounds.OrDefaults().Converge + judgedFor
+		}
+		s = s.WithSteadyCalls(calls)
 	}
-	for _, outage := range load.Outages {
-		down := bounds.ToNoticeOutage(load.Variety.Probe)
-		due = max(due, c.settled()+max(bounds.ProbedUp, down), outage.From+down)
+	on := fit.SystemOf(d, s)
+	s = s.Scheduled(on)
+	c.Scenario.Load = s.Load
+	if !c.Fuzz {
+		c.Scenario.Promised = s.Promised
 	}
-	c.Scenario.Lasts = due + judgedFor
+	c.Scenario.Lasts = max(c.Scenario.Lasts, s.Length(on))
+}
+
+// thinLoad slows the clients of a long run.
+func (c *Case) thinLoad() {
+	load := c.load()
 	switch { // observers make many of the requests
 	case c.outlastsTimers():
 		load.ObserveInterval *= 2

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"muster/checker/verdict"
@@ -104,6 +105,7 @@ func (c *Case) dropUnpromised() {
 		load.Variety.Watchers = false
 		load.Variety.Consumers = 0
 		delete(c.Scenario.Expect, verdict.Pushed)
+		c.Scenario.Ignore = append(slices.Clip(c.Scenario.Ignore), verdict.Pushed)
 	}
 }
 

@@ -153,7 +153,6 @@ func TestCasesAskOnlyWhatARegistryPromises(t *testing.T) {
 				fitted.Bounds = c.Scenario.Bounds
 				fitted.Lasts = c.Scenario.Lasts
 				fitted.Load.Stop = c.Scenario.Load.Stop
-				fitted.Load.RollCalls = c.Scenario.Load.RollCalls
 			}
 			require.Equal(t, fitted, c.Scenario)
 		}

@@ -32,8 +32,8 @@ func preemptAlone(c Case, random *rand.Rand) Case {
 	s := &c.Scenario
 	if c.Allowed == nil && !c.slow() {
 		const more = 20 * time.Second
-		c.Until, s.Load.Stop, s.Lasts = c.Until+more, s.Load.Stop+more, s.Lasts+more
-		c.callRoll()
+		c.Until += more
+		*s = s.Delayed(c.from(), more)
 	}
 	s.Cluster.Spares, c.Background, s.Plan = 0, nil, scenarios.Plan{
 		scenarios.At(c.from(), scenarios.Preempt(scenarios.Others)),

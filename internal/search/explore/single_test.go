@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/system"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -19,7 +20,8 @@ func TestASingleFaultLastsUntilTheRecovery(t *testing.T) {
 		c := newCase(random)
 		singleFault(&c, random)
 		writers(&c, random)
-		c.schedule()
+		c.thinLoad()
+		c.schedule(system.OwnNode())
 		c = s.planner(c, random).finish(c.from())
 		classes[scenarios.ClassOf(c.Scenario.Plan[0].Fault.Kind)] = true
 		for _, c := range []Case{c, s.improve(c, random)} {

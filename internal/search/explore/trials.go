@@ -130,6 +130,7 @@ func (t *trials) expand(ctx context.Context, family scenarios.Family, pass int) 
 	for _, trial := range all {
 		scenario, isValid := t.space.Restrict(trial.Scenario)
 		scenario.Expect = scenario.Expect.Without(verdict.Exercised) // a search counts idle runs instead
+		scenario.ShiftWithin = 0                                     // its variations move its faults
 		c := Case{
 			Scenario: scenario, Seed: seed, Special: family.Name, Trial: true,
 			Stretch: t.space.system().Timers.Stretch(),
@@ -146,7 +147,7 @@ func (t *trials) expand(ctx context.Context, family scenarios.Family, pass int) 
 }
 
 // allowAnyFaults gives a variation of a trial the claim of a drawn case, and its bounds. The trial's own were made for
-// its own faults. Its roll call must stay, since a fork shares the load; a call before a bound has passed may fail.
+// its own faults.
 func (c *Case) allowAnyFaults() {
 	s := &c.Scenario
 	s.Claim = drawnClaim

@@ -17,6 +17,8 @@ import (
 func (s Space) expectUnder(c *Case, plan scenarios.Plan) {
 	c.forgetPlan()
 	for _, property := range s.unpromisedUnder(c, plan) {
+		isVoid := func(p verdict.Property) bool { return p == property }
+		c.Scenario.Promised = slices.DeleteFunc(slices.Clone(c.Scenario.Promised), isVoid)
 		if c.Scenario.Expect[property] != "" {
 			c.Scenario.Expect = c.Scenario.Expect.Without(property)
 			c.Unpromised = append(c.Unpromised, property)

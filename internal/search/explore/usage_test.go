@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/testing/slow"
 )
@@ -73,7 +74,8 @@ func TestAllClientsAreServedAndJudgedTogether(t *testing.T) {
 		v.Omissions, v.Extremes, v.Lapses = true, probe == model.ProbeHTTP, probe == model.ProbeNone
 		c.load().Stop = 25 * time.Second
 		c.load().Silences = []model.Silence{{Client: 1, From: 7 * time.Second}}
-		c.schedule()
+		c.thinLoad()
+		c.schedule(system.OwnNode())
 		delete(c.Scenario.Expect, verdict.Spread) // it needs a fault
 		entry, err := opened(t, t.TempDir()).Try(t.Context(), c)
 		require.NoError(t, err)

@@ -46,7 +46,12 @@ func partsOf(s scenarios.Scenario) []loadPart {
 			}
 		}
 	}
-	parts = append(parts, func(l *model.Load) { l.Lulls = nil }, func(l *model.Load) { l.RollCalls = nil })
+	parts = append(parts,
+		func(l *model.Load) { l.SteadyCalls = model.SteadyCalls{} },
+		func(l *model.Load) { l.SteadyCalls.RoamingInterval = 0 },
+		func(l *model.Load) { l.SteadyCalls.Subscribers = false },
+		func(l *model.Load) { l.SteadyCalls.Deaths = false },
+		func(l *model.Load) { l.SteadyCalls.Servers = false })
 	return slices.DeleteFunc(parts, func(p loadPart) bool { return reflect.DeepEqual(withLoad(s, p).Load, s.Load) })
 }
 

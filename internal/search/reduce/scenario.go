@@ -38,8 +38,6 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 	roundTimes := func() { s.Repeat(rounded) }
 	removePauses := func() {
 		removeFromLoad(s, func(l *model.Load) *[]model.Silence { return &l.Silences })
-		removeFromLoad(s, func(l *model.Load) *[]model.RollCall { return &l.RollCalls })
-		removeFromLoad(s, func(l *model.Load) *[]model.Lull { return &l.Lulls })
 		removeFromLoad(s, func(l *model.Load) *[]model.Outage { return &l.Outages })
 		removeFromLoad(s, func(l *model.Load) *[]model.Scripted { return &l.Scripted })
 		for i, script := range s.Best.Case.Load.Load.Scripted {

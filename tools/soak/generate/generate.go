@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"time"
 
-	"muster/checker/verdict"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -40,7 +39,7 @@ func draw(seed uint64, number int) *draft {
 	d.drawSchedule()
 	d.expect()
 	d.drawChoices(dice{rand.New(rand.NewPCG(^seed, uint64(number)))})
-	d.addRollCalls()
+	d.addSteadyCalls()
 	d.omit()
 	return d
 }
@@ -95,10 +94,6 @@ func (d *draft) drawSchedule() {
 	case d.chance(0.9):
 		l.Stop = max(d.lastFault+3*time.Second, busy+d.duration(-5*time.Second, 25*time.Second))
 	}
-	if hasDefaults := d.omits != (omissions{}); hasDefaults && l.Stop > 0 { // an earlier stop omits the last roll call
-		l.Stop = max(l.Stop, d.lastStep+d.Bounds.OrDefaults().Detect+2*time.Second)
-		d.Lasts = max(d.Lasts, l.Stop+20*time.Second)
-	}
 	if l.Stop > 0 {
 		d.Lasts = max(d.Lasts, (l.Stop + l.Timeout + 12*time.Second).Round(time.Second))
 		if l.EphemeralClients > 1 && d.chance(0.5) {
@@ -109,30 +104,13 @@ func (d *draft) drawSchedule() {
 	d.drawPhases(busy)
 }
 
-// addRollCalls gives a complete file what any other gets by default: a roll call after each bound, and a light load
-// during the last one.
-func (d *draft) addRollCalls() {
+// addSteadyCalls gives a complete file what any other gets by default.
+func (d *draft) addSteadyCalls() {
 	if d.omits != (omissions{}) || d.Load.OnlyScripted() {
 		return
 	}
-	probes := d.Load.Servers == 0 && d.Expect[verdict.Durable] == verdict.Holds && !d.stays
-	if probes {
-		d.Expect[verdict.Probed] = verdict.Holds
-	}
-	bound := d.Bounds.OrDefaults().Detect + time.Second
-	for i := 1; i < len(d.Plan); i++ {
-		if from := d.Plan[i-1].At + d.Plan[i-1].Within + bound; from < d.Plan[i].At {
-			d.Scenario = d.WithRollCall(from, d.Plan[i].At)
-		}
-	}
-	ended := d.Lasts
-	d.Scenario = d.WithRollCall(max(d.lastStep, d.Load.WarmUp)+bound, 0)
-	if probes && !d.Load.ProbesInRollCall() {
-		delete(d.Expect, verdict.Probed)
-	}
-	if d.Lasts > ended {
-		d.Load.Lulls = []model.Lull{{From: ended, For: d.Lasts - ended}}
-	}
+	d.Scenario = d.WithSteadyCalls(model.SteadyCalls{}).Scheduled(scenarios.OwnNode())
+	d.Lasts = max(d.Lasts, d.Length(scenarios.OwnNode()))
 }
 
 func (d *draft) nacos2() bool { return d.Profiles[0] == scenarios.Nacos2 }

@@ -22,12 +22,3 @@ func await(ctx context.Context, signal <-chan struct{}) bool {
 	}
 	return ctx.Err() == nil
 }
-
-func isClosed(signal <-chan struct{}) bool {
-	select {
-	case <-signal:
-		return true
-	default:
-		return false
-	}
-}

@@ -434,7 +434,7 @@ func (c *ephemeralClient) deregister(ctx context.Context) {
 
 // operate does one operation of the load.
 func (c *ephemeralClient) operate(ctx context.Context) {
-	c.operateAt = c.Next(c.operateAt, c.pace)
+	c.operateAt = c.operateAt.Add(c.Jitter(c.pace))
 	read := c.Random.Float64() < c.share
 	if c.opening > 0 && c.registered {
 		c.opening, read = c.opening-1, false

@@ -50,9 +50,9 @@ func (r *roster) joinAll() {
 	persistent = slices.Concat(persistent, probed, r.joinSparseWriter())
 	r.joinWatchers(ephemeral, persistent)
 	r.joinScripts()
-	calls := r.joinRollCalls()
+	steadyEphemeral, steadyPersistent := r.joinSteady()
 	if r.Load.ObserveInterval > 0 {
-		r.joinObservers(ephemeral, persistent, calls)
+		r.joinObservers(slices.Concat(ephemeral, steadyEphemeral), slices.Concat(persistent, steadyPersistent))
 		r.joinApplicationObservers()
 	}
 }

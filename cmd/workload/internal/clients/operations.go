@@ -35,14 +35,19 @@ func (r *roster) joinDispatcher() {
 	}
 }
 
-// admit puts an ephemeral or a persistent client behind the load balancer, and lets operations name it. It returns nil
-// if the plan has none.
-func (r *roster) admit(w *worker.Worker) *owner {
+// balance lets a client choose its nodes as those of the load do.
+func (r *roster) balance(w *worker.Worker) {
 	w.Drained = r.drained
 	if r.Balanced {
 		w.Balance()
 	}
 	w.MayRoam()
+}
+
+// admit puts an ephemeral or a persistent client behind the load balancer, and lets operations name it. It returns nil
+// if the plan has none.
+func (r *roster) admit(w *worker.Worker) *owner {
+	r.balance(w)
 	if r.owners == nil {
 		return nil
 	}

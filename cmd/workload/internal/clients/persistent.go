@@ -131,7 +131,7 @@ func (c *persistentClient) work(ctx context.Context) {
 			return
 		}
 		c.operate(ctx)
-		moment = c.Next(moment, c.pace)
+		moment = moment.Add(c.Jitter(c.pace))
 		if now := time.Now(); moment.Before(now) {
 			moment = now
 		}

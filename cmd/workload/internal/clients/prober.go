@@ -76,8 +76,7 @@ func (r *roster) joinProber() *listedPorts {
 func (p prober) work(ctx context.Context) {
 	var open sync.WaitGroup
 	defer open.Wait()
-	interval := func(time.Duration) time.Duration { return model.ProbeInterval }
-	p.Repeat(ctx, p.process.Load.WarmUp, interval, func(ctx context.Context) {
+	p.Repeat(ctx, p.process.Load.WarmUp, model.ProbeInterval, func(ctx context.Context) {
 		for _, target := range p.ports.all() {
 			if target.busy.TryLock() {
 				open.Go(func() {

@@ -5,7 +5,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"os"
 	"sync"
 	"time"
 
@@ -28,8 +27,6 @@ type Process struct {
 	Balanced bool
 	// Operations is the file of routine operations, or empty if the plan has none.
 	Operations string
-	// Cues, if not nil, delivers a signal when the next roll call is to begin before its time.
-	Cues <-chan os.Signal
 	// Withdraws makes a driver's clients deregister their instances at the end.
 	Withdraws bool
 	// Applications are observed besides the load. Consumers holds the URLs at which they serve their lists, if they do.
@@ -57,6 +54,7 @@ func (p Process) Run(parent context.Context, output io.Writer) (operations int, 
 	defer fail(nil)
 	printer := history.NewPrinter(output, p.Cluster.Redact, fail)
 	printer.Lifetime = ctx
+	p.Load = p.Load.Migrated()
 	if p.listen == nil {
 		p.listen = listenFor
 	}

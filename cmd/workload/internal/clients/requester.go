@@ -49,7 +49,7 @@ func (r *roster) joinRequesters() {
 func (c requester) work(ctx context.Context) {
 	var open sync.WaitGroup
 	defer open.Wait()
-	c.Repeat(ctx, c.from, func(time.Duration) time.Duration { return c.request.Interval() }, func(ctx context.Context) {
+	c.Repeat(ctx, c.from, c.request.Interval(), func(ctx context.Context) {
 		open.Go(func() {
 			if record := c.send(ctx); ctx.Err() == nil {
 				c.History.Print(record)

@@ -50,9 +50,6 @@ func (r *rival) work(ctx context.Context) {
 		if r.write(ctx) != model.OK {
 			r.Until(ctx, time.Now().Add(r.Jitter(worker.RetryDelay/2)))
 		}
-		if lull := r.load.PauseAt(r.Elapsed(), pace) - pace; lull > 0 {
-			r.Until(ctx, time.Now().Add(r.Jitter(lull)))
-		}
 	})
 }
 

@@ -48,12 +48,9 @@ func (r *roster) joinAtEachNode(prefix string, timeout time.Duration, as become)
 	}
 }
 
-// add adds a client, unless another process runs it. A client that prefers a spare waits until that has started.
+// add adds a client, unless another process runs it.
 func (r *roster) add(name string, preferred int, timeout time.Duration, as become) {
-	if r.err != nil || !r.runsClientsOf(preferred) {
-		return
-	}
-	if r.joined++; !r.Part.has(r.joined - 1) {
+	if !r.takes(preferred) {
 		return
 	}
 	var w *worker.Worker
@@ -63,6 +60,20 @@ func (r *roster) add(name string, preferred int, timeout time.Duration, as becom
 	w.Preferred = preferred
 	var a actor
 	a, r.err = as(w)
+	r.enlist(a, preferred)
+}
+
+// takes counts a client that prefers a node, and reports whether this process runs it.
+func (r *roster) takes(preferred int) bool {
+	if r.err != nil || !r.runsClientsOf(preferred) {
+		return false
+	}
+	r.joined++
+	return r.Part.has(r.joined - 1)
+}
+
+// enlist adds an actor. One that prefers a spare waits until that has started.
+func (r *roster) enlist(a actor, preferred int) {
 	if preferred >= r.Cluster.Members() {
 		a = deferred{a, r.Cluster.Spares.Started(preferred)}
 	}

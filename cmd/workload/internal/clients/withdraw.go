@@ -14,16 +14,23 @@ func withdraw(actors []actor) {
 	ctx, cancel := context.WithTimeout(context.Background(), withdrawTimeout)
 	defer cancel()
 	var working sync.WaitGroup
-	for _, a := range actors {
-		if silent, ok := a.(silentProvider); ok {
-			a = silent.ephemeralClient
-		}
-		if c, ok := a.(*ephemeralClient); ok && c.Driven != nil {
+	add := func(c *ephemeralClient) {
+		if c != nil && c.Driven != nil {
 			working.Go(func() {
 				for _, one := range c.all {
 					one.withdraw(ctx)
 				}
 			})
+		}
+	}
+	for _, a := range actors {
+		switch a := a.(type) {
+		case *ephemeralClient:
+			add(a)
+		case *pacer:
+			for _, l := range a.lanes {
+				add(l.provider)
+			}
 		}
 	}
 	working.Wait()

@@ -30,10 +30,10 @@ const (
 	Batchers          Network = 7
 	SparseWriter      Network = 8
 	FailoverProbes    Network = 10
-	RollCallWriters   Network = 11
-	RollCallProviders Network = 12
-	SilentProviders   Network = 13
-	RollCallChangers  Network = 14
+	PinnedClients     Network = 11
+	Visitors          Network = 12
+	Mortals           Network = 13
+	RoamingClients    Network = 14
 )
 
 // Address returns a unique IP address for a client. Client 1 gets 10.NETWORK.0.1. Consecutive addresses have different
@@ -107,19 +107,6 @@ func (s Services) Probed() []model.Service {
 		services[1].Namespace = also
 	}
 	return services
-}
-
-// OfRollCalls returns the roll calls' ephemeral or persistent services, if they have any.
-func (s Services) OfRollCalls(ephemeral bool) []model.Service {
-	switch {
-	case len(s.Load.RollCalls) == 0 || !s.Load.Registers(ephemeral):
-		return nil
-	case !ephemeral:
-		return []model.Service{s.Named(model.RollCallPersistent)}
-	case slices.ContainsFunc(s.Load.RollCalls, model.RollCall.UsesSecondService):
-		return []model.Service{s.Named(model.RollCallEphemeral), s.Named(model.RollCallSecond)}
-	}
-	return []model.Service{s.Named(model.RollCallEphemeral)}
 }
 
 // WithScripted adds the services in which scripted clients register ephemeral or persistent instances.

@@ -18,6 +18,11 @@ func (w *Worker) Until(ctx context.Context, moment time.Time) bool {
 	if w.Lockstep > 0 {
 		moment = w.At((moment.Sub(w.began) + w.Lockstep - 1).Truncate(w.Lockstep))
 	}
+	return SleepUntil(ctx, moment)
+}
+
+// SleepUntil sleeps until moment. It returns false if ctx ends first.
+func SleepUntil(ctx context.Context, moment time.Time) bool {
 	delay := time.Until(moment)
 	if delay <= 0 {
 		return ctx.Err() == nil
@@ -38,11 +43,6 @@ func (w *Worker) MustStop() bool { return w.stopped != nil && w.stopped.Load() }
 // Jitter returns a random duration between 0.5 and 1.5 times mean.
 func (w *Worker) Jitter(mean time.Duration) time.Duration {
 	return time.Duration((0.5 + w.Random.Float64()) * float64(mean))
-}
-
-// Next returns the time of the operation after the one at moment, given their mean pause outside the load's lulls.
-func (w *Worker) Next(moment time.Time, mean time.Duration) time.Time {
-	return moment.Add(w.load.PauseAt(moment.Sub(w.began), w.Jitter(mean)))
 }
 
 // Active returns the first time at or after at that is outside the quiet phase, and reports whether clients still work
@@ -74,13 +74,11 @@ func (w *Worker) Every(ctx context.Context, mean time.Duration, act func()) {
 }
 
 // Repeat calls do in rounds, from a time after the start on. It skips the rounds that it misses because of a slow node.
-func (w *Worker) Repeat(
-	ctx context.Context, from time.Duration, intervalAt func(time.Duration) time.Duration, do func(context.Context),
-) {
+func (w *Worker) Repeat(ctx context.Context, from, interval time.Duration, do func(context.Context)) {
 	for round := from; w.Until(ctx, w.At(round)); {
 		do(ctx)
 		for now := w.Elapsed(); round <= now; {
-			round += intervalAt(round)
+			round += interval
 		}
 	}
 }

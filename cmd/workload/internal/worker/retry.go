@@ -56,6 +56,9 @@ func (w *Worker) Abandons() bool { return w.retry.abandons }
 // IsFailing reports whether a request has failed since the last successful write or heartbeat.
 func (w *Worker) IsFailing() bool { return w.failures > 0 }
 
+// Recover forgets the failures so far.
+func (w *Worker) Recover() { w.failures = 0 }
+
 // MoveOn counts a failure, and prefers the next node unless the client tries this one again.
 func (w *Worker) MoveOn() {
 	w.failures++

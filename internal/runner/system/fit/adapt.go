@@ -41,7 +41,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		written = scenario.Bounds
 	}
 	original := scenario
-	scenario = scenario.WithDefinition()
+	scenario = scenario.WithDefinition().Scheduled(scenarios.OwnNode())
 	for _, step := range steps(d, scenario) {
 		fitted, err := step.fit(d, scenario)
 		if err != nil {
@@ -49,7 +49,8 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		}
 		scenario, removed = fitted, append(removed, omitted(scenario, fitted, step.why)...)
 	}
-	scenario, ignored, err := Configure(d, scenario, written)
+	// Some bounds depend on the length, so Configure derives the times once more.
+	scenario, ignored, err := Configure(d, scenario.Scheduled(SystemOf(d, scenario)), written)
 	if err != nil {
 		return scenario, nil, err
 	}
@@ -57,7 +58,8 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		return scenario, nil, fmt.Errorf("%s: %w", cmp.Or(scenario.File, scenario.Name), err)
 	}
 	removed = append(removed, ignored...)
-	for _, o := range slices.Concat(scenario.Undecidable(), unusedReads(d, original, scenario.Load)) {
+	on := SystemOf(d, scenario)
+	for _, o := range slices.Concat(scenario.Undecidable(on), unusedReads(d, original, scenario.Load)) {
 		if !slices.ContainsFunc(removed, func(named run.Omission) bool { return named.What == o.What }) {
 			removed = append(removed, o)
 		}
@@ -67,10 +69,8 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		scenario, removed = judged, append(removed, omitted(scenario, judged, applicationReasons())...)
 		removed = withHeartbeatOmission(removed)
 	}
-	scenario, unseen, err := toTimers(d, scenario)
-	if err != nil {
-		return scenario, nil, err
-	}
+	scenario, unseen := scenario.WithPhases(on)
+	unseen = append(unseen, scenario.TimerOmissions(on)...)
 	if takesSDK(d, scenario) {
 		unseen = append(unseen, keptFromSDK(scenario)...)
 	}
@@ -104,11 +104,7 @@ type step struct {
 
 // steps returns the changes that fit a scenario to a system, in order.
 func steps(d system.Description, s scenarios.Scenario) []step {
-	toContract := ToContract
 	isLive := !d.Placement.IsSimulated()
-	if isLive {
-		toContract = ToContractInRealTime
-	}
 	denied := d.Clients.PersistentDenied
 	return slices.DeleteFunc([]step{
 		{true, useApplications, applicationReasons()},
@@ -118,11 +114,10 @@ func steps(d system.Description, s scenarios.Scenario) []step {
 		{isLive, toAllNodes, nil},
 		{isLive, forRealProcesses, processReasons()},
 		{denied != "", withoutPersistent, reasons{"": denied}},
-		{d.Server.Is(system.AnyRegistry), toContract, contractReasons(d)},
+		{d.Server.Is(system.AnyRegistry), ToContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
-		// It comes late, because the steps above may compute the defaults again.
 		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
-		{!d.Can.ProbeInRollCalls, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
+		{!d.Can.ServeAsOwnNode, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
 		{needsHarshSettings(d, s), harshen, nil},
 	}, func(s step) bool { return !s.needed })
 }

@@ -80,7 +80,7 @@ func TestLiveRunsOfTheCatalogHaveNoDefaultProbes(t *testing.T) {
 		all, err := fit.All(describe(t, spec), nil)
 		require.NoError(t, err)
 		for _, s := range all.Scenarios {
-			require.False(t, s.Load.ProbesInRollCall(), s.Name)
+			require.False(t, s.Load.SteadyCalls.Servers, s.Name)
 			require.NotContains(t, s.Expect, verdict.Steady, s.Name)
 		}
 	}

@@ -27,7 +27,6 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 		return scenario, fmt.Errorf("%s cannot run on %s: %s", scenario.Name, d.Server.Name, why)
 	}
 	asWritten := !scenario.IsBuiltIn()
-	before := scenario
 	if !asWritten {
 		scenario = ScaleFor(d, scenario).Scenario(scenario)
 	}
@@ -39,7 +38,7 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 	}
 	fitLoad(d, &scenario)
 	fitExpectations(d, &scenario)
-	fitBounds(d, &scenario, before)
+	fitBounds(d, &scenario)
 	if scenario.Tolerances == nil {
 		for _, name := range d.Tolerances {
 			scenario.Tolerances = append(scenario.Tolerances, verdict.Tolerance(name))
@@ -108,7 +107,8 @@ func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
 	load := scenario.Load
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		if !scenario.ExpectsAsBuiltIn() || judgedBy(d, scenario, property) {
+		if isOwn := property == verdict.Running && scenario.HasDefaults(); isOwn || !scenario.IsDefault("expect") ||
+			judgedBy(d, scenario, property) {
 			expect[property] = outcome
 		}
 	}

@@ -81,17 +81,17 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 }
 
 func TestFitStretchesTheCatalogOnly(t *testing.T) {
-	s, err := scenarios.Find("leader-killed") // from 15 s until after a roll call, after a warm-up of 8 s
+	s, err := scenarios.Find("leader-killed") // from 15 s until the others have taken over, after a warm-up of 8 s
 	require.NoError(t, err)
-	fitted, err := fit.ToContract(system.Registry(slowRegistry("kept"), ""), s)
+	slow := system.Registry(slowRegistry("kept"), "")
+	slow.Server.Settings.Production = true
+	fitted, _, err := fit.Adapt(slow, s)
 	require.NoError(t, err)
-	require.Equal(t, scenarios.Plan{
-		scenarios.Around(52*time.Second, 12*time.Second, scenarios.Kill(scenarios.Any)),
-		scenarios.At(414*time.Second, scenarios.Restart(scenarios.Victims)),
-	}, fitted.Plan)
+	require.Equal(t, scenarios.Around(52*time.Second, 12*time.Second, scenarios.Kill(scenarios.Any)), fitted.Plan[0])
+	require.Greater(t, fitted.Plan[1].At, 64*time.Second+4*time.Minute+fitted.Bounds.RemovedAfter)
 	require.Equal(t, 10*time.Second, fitted.Load.WarmUp)
 	require.InDelta(t, s.Load.OperationsPerSecond/6, fitted.Load.OperationsPerSecond, 0.01)
-	require.Greater(t, fitted.Load.Stop, 414*time.Second+4*time.Minute, "clients leave after the recovery")
+	require.Greater(t, fitted.Load.Stop, fitted.Plan[1].At+4*time.Minute, "clients leave after the recovery")
 	require.NotContains(t, fitted.Expect, verdict.Kept)
 
 	fitted.File = "saved-by-a-search.yaml"

@@ -23,7 +23,7 @@ func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
 	for _, name := range []string{"etcd", "zookeeper", "consul", "eureka", "eureka-preserving"} {
 		registry, _, err := known.Find(name)
 		require.NoError(t, err)
-		s, err := fit.ToContract(system.Registry(registry, ""), read[0])
+		s, _, err := fit.Adapt(system.Registry(registry, ""), read[0])
 		require.NoError(t, err)
 		require.NoError(t, s.Validate())
 		for property := range s.Expect {
@@ -34,10 +34,10 @@ func TestDefaultsOfAFileFollowTheRegistry(t *testing.T) {
 		bounds := s.Bounds.OrDefaults()
 		require.Greater(t, s.Load.Stop, 15*time.Second+max(bounds.Converge, bounds.Detect), name)
 		if !system.Registry(registry, "").Promises(verdict.Expiry) {
-			require.Empty(t, s.Load.Silences, name)
+			require.False(t, s.Load.SteadyCalls.Deaths, name)
 			continue
 		}
 		require.Contains(t, s.Expect, verdict.Expiry, name)
-		require.Greater(t, s.Lasts, s.Load.Silences[0].From+bounds.RemovedAfter+bounds.ExpirySlack, name)
+		require.Greater(t, s.Lasts, s.Load.Stop+bounds.RemovedAfter+bounds.ExpirySlack, name)
 	}
 }

@@ -38,19 +38,18 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 	} {
 		registry, _, err := known.Find(c.registry)
 		require.NoError(t, err)
-		fitted, err := fit.ToContract(system.Registry(registry, ""), killed)
+		fitted, _, err := fit.Adapt(system.Registry(registry, ""), killed)
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Subset(t, slices.Collect(maps.Keys(fitted.Expect)), c.judged, c.registry)
 		for _, property := range c.ignored {
 			require.NotContains(t, fitted.Expect, property, c.registry)
 		}
-		calls, bounds := fitted.Load.RollCalls, fitted.Bounds.OrDefaults()
-		require.Len(t, calls, 2, c.registry)
-		require.Greater(t, calls[0].From, fitted.Plan[0].At+fitted.Plan[0].Within+bounds.Detect, c.registry)
-		require.Equal(t, fitted.Plan[1].At, calls[0].From+calls[0].For, c.registry)
-		require.Greater(t, calls[1].From, fitted.Plan[1].At+bounds.Converge, c.registry)
-		require.Equal(t, c.registry != "eureka-preserving", calls[1].Expiry, c.registry)
+		calls, bounds := fitted.Load.SteadyCalls, fitted.Bounds.OrDefaults()
+		require.Greater(t, fitted.Plan[1].At, fitted.Plan[0].At+fitted.Plan[0].Within+bounds.Detect+3*calls.Hold, c.registry)
+		require.Greater(t, fitted.Lasts, fitted.Plan[1].At+bounds.Converge+3*calls.Hold, c.registry)
+		require.Equal(t, c.registry != "eureka-preserving", calls.Deaths, c.registry)
+		require.Zero(t, calls.Lease, c.registry)
 	}
 }
 

@@ -175,7 +175,7 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written history.Boun
 		bounds.Push = cmp.Or(written.Push, max(needed, bounds.OrDefaults().Sync/2))
 	}
 	// Lists show the result of a health check or a cleanup as late as any other change.
-	if s.Load.Servers > 0 || s.Load.ProbesInRollCall() {
+	if s.Load.Servers > 0 || s.Load.SteadyCalls.Servers {
 		raise(&bounds.ProbedDown, written.ProbedDown, usual.ProbedDown, usual.ProbedDown+effect.Sync)
 		raise(&bounds.ProbedUp, written.ProbedUp, usual.ProbedUp, usual.ProbedUp+effect.Sync)
 	}

@@ -39,7 +39,6 @@ func needsHarshSettings(d system.Description, s scenarios.Scenario) bool {
 
 // harshen gives harsh settings to a scenario that has been fitted to the system's contract.
 func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	before := s
 	s.Harsh = true
 	c := &s.Cluster
 	if c.Disk == "" && !d.Avoids(registries.StrictDisk) {
@@ -47,7 +46,6 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 	}
 	if c.UnevenLinks == 0 && len(c.Zones) == 0 && c.Nodes+c.Spares > 1 {
 		c.UnevenLinks = farLink
-		s = s.Rescheduled(before)
 	}
 	if s.Load.PersistentClients > 0 && s.Load.OperationsPerSecond > 0 && s.Load.Variety.Rivals == 0 {
 		s.Load = withRivals(s.Load, s.Cluster.Nodes+1) // two of them share a node

@@ -105,7 +105,7 @@ func faultsOf(s scenarios.Scenario) (faults []scenarios.Fault) {
 // needsNamespaces returns what a scenario does, apart from its faults, that the loopback interface does not allow.
 func needsNamespaces(d system.Description, s scenarios.Scenario) string {
 	switch {
-	case s.Load.Servers > 0 || s.Load.ProbesInRollCall() || d.Can.ProbeInstances:
+	case s.Load.Servers > 0 || s.Load.SteadyCalls.Servers || d.Can.ProbeInstances:
 		return "its nodes probe instances at made-up addresses"
 	case slices.ContainsFunc(s.Load.Scripted, model.Scripted.Sends):
 		return "its scripts can make a node contact any address"

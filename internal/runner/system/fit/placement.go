@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"muster/checker/history"
 	"muster/checker/verdict"
@@ -38,16 +37,10 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	return s, nil
 }
 
-// promisedOnHosts accepts the properties that muster's node promises on real processes, and in the role of Nacos.
-func promisedOnHosts(p verdict.Property) bool {
-	return p != verdict.MonotonicReads && p != verdict.Steady
-}
-
-// withoutDefaultProbes removes the servers that muster has added to the roll calls. Whether real nodes may probe
-// depends on the host: without network namespaces they would probe the clients' made-up addresses too.
+// withoutDefaultProbes removes the catalog's verdict on the servers of its steady calls.
 func withoutDefaultProbes(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	if s.IsDefault("expect") {
-		s = s.WithoutRollCallProbes()
+	if s.IsDefault("expect") && s.Load.Servers == 0 {
+		s.Expect = s.Expect.Without(verdict.Probed)
 	}
 	return s, nil
 }
@@ -58,11 +51,10 @@ func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Sc
 	s.Load.EphemeralClients += s.Load.PersistentClients
 	s.Load.EphemeralServices = max(s.Load.EphemeralServices, 1)
 	s.Load.PersistentClients, s.Load.PersistentServices = 0, 0
-	s = s.WithoutRollCallProbes()
-	if s.ExpectsAsBuiltIn() {
+	if s.IsDefault("expect") {
 		s.Expect = s.Expect.Without(verdict.Durable).Without(verdict.Linearizable).Without(verdict.LocalReads)
 	}
-	return s.WithDefaultsFor(promisedOnHosts), nil
+	return s, nil
 }
 
 // hasSteps reports whether a scenario has planned or randomly drawn steps.
@@ -88,21 +80,6 @@ func refusesSteps(d system.Description, scenario scenarios.Scenario) error {
 		return fmt.Errorf("%s aims a fault at a zone, but --target has no cluster.zones; name its nodes", scenario.Name)
 	}
 	return nil
-}
-
-// quiet is extra time for the nodes to settle at the end of a run, since the host may be busy.
-const quiet = 8 * time.Second
-
-// ToContractInRealTime is like [ToContract], but adds the time that real processes need.
-func ToContractInRealTime(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, error) {
-	planned := scenario.Lasts
-	scenario, err := ToContract(d, scenario)
-	if err != nil {
-		return scenario, err
-	}
-	scenario = WithRestarts(scenario, planned, d.Timers.Restart)
-	scenario.Lasts += quiet
-	return scenario, nil
 }
 
 // toTarget adapts a scenario to a cluster that already runs. It refuses clients that would change what is not theirs.

@@ -40,7 +40,7 @@ func TestPlansReachAllNodesOfALargerTarget(t *testing.T) {
 		s, _ := adapted(t, operated(system.OwnNode(), 5), name)
 		require.Len(t, s.Plan, 10)
 		require.Equal(t, []scenarios.Role{scenarios.Node(5)}, s.Plan[8].Fault.On)
-		require.Greater(t, s.Load.RollCalls[len(s.Load.RollCalls)-1].From, s.Plan[9].At)
+		require.Greater(t, s.Lasts, s.Plan[9].At+s.Bounds.OrDefaults().Converge+3*s.Load.SteadyCalls.Hold)
 	}
 	s, err := scenarios.Find("rolling-restart")
 	require.NoError(t, err)

@@ -13,7 +13,7 @@ import (
 	"muster/scenarios"
 )
 
-func TestOnlySimulatedNodesAreProbedInRollCalls(t *testing.T) {
+func TestOnlySimulatedNodesAreProbedByDefault(t *testing.T) {
 	calm, err := scenarios.Find("calm")
 	require.NoError(t, err)
 	imitation := system.OwnNode()
@@ -31,10 +31,10 @@ func TestOnlySimulatedNodesAreProbedInRollCalls(t *testing.T) {
 	} {
 		fitted, omitted, err := Adapt(c.system, calm)
 		require.NoError(t, err, c.name)
-		assert.Equal(t, c.isProbed, fitted.Load.ProbesInRollCall(), c.name)
+		assert.Equal(t, c.isProbed, fitted.Load.SteadyCalls.Servers, c.name)
 		assert.Equal(t, c.isProbed, judges(fitted, verdict.Probed), c.name)
 		isNamed := slices.ContainsFunc(omitted, func(o run.Omission) bool { return o.What == string(verdict.Probed) })
 		assert.Equal(t, !c.isProbed, isNamed, c.name)
-		assert.True(t, fitted.Load.RollCalls[0].Change, c.name)
+		assert.Positive(t, fitted.Load.SteadyCalls.Interval, c.name)
 	}
 }

@@ -42,7 +42,7 @@ func toSDK(s scenarios.Scenario) scenarios.Scenario {
 	}
 	isChosenByCatalog := s.IsBuiltIn() && s.Load.Timeout != catalogTimeout
 	if isOpen(fieldTimeout) && !isChosenByCatalog {
-		s = s.WithTimeout(sdk.Timeout)
+		s.Load.Timeout = sdk.Timeout
 	}
 	if isOpen(fieldConnectTimeout) && sdk.ConnectTimeout < s.Load.Timeout {
 		s.Load.ConnectTimeout = sdk.ConnectTimeout

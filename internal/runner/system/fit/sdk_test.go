@@ -55,7 +55,5 @@ func TestARunAsNacosOutlastsTheTimeoutsOfTheSDK(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, nacos.SDK(fitted.Load.Protocol), clientOf(fitted))
 		require.Greater(t, fitted.Lasts, fitted.Load.Stop+fitted.Load.Timeout, s.Name)
-		last := fitted.Load.RollCalls[len(fitted.Load.RollCalls)-1]
-		require.Greater(t, fitted.Lasts, last.From+2*fitted.Load.Timeout, s.Name)
 	}
 }

@@ -50,7 +50,7 @@ func withShortLog(d system.Description, s scenarios.Scenario) scenarios.Scenario
 		v.Providers = 6
 		v.Pace = time.Second / 4
 		v.QuietFrom = s.Plan[len(s.Plan)-1].At - time.Second
-		v.QuietFor = s.Lasts - v.QuietFrom
+		v.QuietFor = s.Bounds.OrDefaults().Converge + 2*s.Bounds.OrDefaults().Sync
 	}
 	if d.Can.StartNodes {
 		s.Cluster.Arguments = nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker"
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/verdict"
@@ -13,9 +14,8 @@ import (
 	"muster/scenarios"
 )
 
-// fitBounds sets the bounds that a scenario file leaves open, and lengthens the run for them. before is the
-// scenario as it was written.
-func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenarios.Scenario) {
+// fitBounds sets the bounds that a scenario file leaves open.
+func fitBounds(d system.Description, scenario *scenarios.Scenario) {
 	timers := d.Timers
 	if d.Design.TakesLeases && facts.IsSearched(scenario.Name) { // for other scenarios, tune does this
 		timers.Lease = cmp.Or(scenario.Load.Lease, timers.Lease)
@@ -25,73 +25,73 @@ func fitBounds(d system.Description, scenario *scenarios.Scenario, before scenar
 		written = scenario.Bounds
 	}
 	bounds := &scenario.Bounds
-	planned := bounds.OrDefaults()
 	if timers.Converge > 0 && written.Converge == 0 {
 		if isCalm(scenario) {
 			bounds.Converge = min(bounds.Converge, timers.Converge)
 		} else {
-			scenario.Lasts += max(0, timers.Converge-planned.Converge)
 			bounds.Converge = timers.Converge
 		}
 	}
 	if timers.Sync > 0 && written.Sync == 0 {
-		scenario.Lasts += max(0, timers.Sync-planned.Sync)
 		bounds.Sync = timers.Sync
 	}
 	if timers.Lease > 0 {
 		bounds.RemovedAfter = cmp.Or(written.RemovedAfter, timers.Lease)
 		bounds.UnhealthyAfter = cmp.Or(written.UnhealthyAfter, bounds.RemovedAfter)
 		bounds.ExpirySlack = cmp.Or(written.ExpirySlack, timers.Slack)
-		if len(scenario.Load.Silences) > 0 {
-			scenario.Lasts += max(0, bounds.RemovedAfter+bounds.ExpirySlack-planned.RemovedAfter-planned.ExpirySlack)
-		}
 	}
-	ofCatalog := scenario.IsBuiltIn() && !facts.IsSearched(scenario.Name) // a search draws when its clients stop
-	if _, judged := scenario.Expect[verdict.NoGhost]; judged && timers.Converge > 0 && ofCatalog {
-		leaveAfterRecovery(scenario)
-	}
-	*scenario = scenario.Rescheduled(before).WithDefaultsFor(func(p verdict.Property) bool {
-		return p == verdict.Running || judgedBy(d, scenario, p)
-	})
 	if d.Design.Preserves && d.Design.Agrees && written.ExpirySlack == 0 { // its lists are judged, but not their expiry
 		grant(scenario, verdict.SuspendedExpiry)
 	}
 }
 
-// toTimers makes a fitted scenario outlast the timers that its faults start. If it has objectives, seeds also move it
-// against the system's periodic tasks. It returns what the runs will not show.
-func toTimers(d system.Description, scenario scenarios.Scenario) (scenarios.Scenario, []run.Omission, error) {
-	effect, err := Assess(d, scenario)
-	if err != nil {
-		return scenario, nil, err
-	}
-	var untried []run.Omission
-	if d.Can.StartNodes { // the tasks of a running cluster have no known phase
-		scenario, untried = scenario.WithPhases(effect.Period)
-	}
-	timers := append(slices.Clip(effect.Timers), run.Timer{
+// hostMargin is extra time for real nodes to settle at the end of a run, since the host may be busy.
+const hostMargin = 8 * time.Second
+
+// SystemOf returns what the schedule of a fitted scenario needs to know of its system.
+func SystemOf(d system.Description, s scenarios.Scenario) scenarios.System {
+	effect, _ := Assess(d, s) // Configure reports the error
+	on := scenarios.System{Promises: promises(d, s), IsRunning: !d.Can.StartNodes, Period: effect.Period}
+	imposesLease := effect.Keeps || cmp.Or(effect.Lease, effect.MaxLease, effect.UnhealthyAfter) > 0
+	on.ShortLeases = d.Can.ServeAsOwnNode && !s.Cluster.AsNacos && !imposesLease
+	on.Timers = append(slices.Clip(effect.Timers), run.Timer{
 		Length: effect.Timer, Effect: "a node " + effect.TimerEffect, Setting: effect.TimerSetting,
 		StartedBy: run.AnyOutage,
 	})
-	var restart time.Duration
 	if !d.Placement.IsSimulated() {
-		restart = d.Timers.Restart
+		on.Boot = d.Timers.Restart
+		on.Restarts = d.Timers.Restart
+		if d.Server.Is(system.AnyRegistry) {
+			on.Margin = hostMargin
+		}
 	}
-	scenario, unseen := scenario.OutlastingTimers(timers, restart)
-	return scenario, append(untried, unseen...), nil
+	return on
 }
 
-// leaveAfterRecovery delays the clients' stop, because nodes owe their deregistrations only after the recovery.
-func leaveAfterRecovery(scenario *scenarios.Scenario) {
-	var last time.Duration
-	for _, step := range scenario.Plan {
-		last = step.At + step.Within
+// promises returns the properties by which a system is judged in a fitted scenario, unless a file expects others too.
+func promises(d system.Description, s scenarios.Scenario) []verdict.Property {
+	contract := d
+	if s.Cluster.AsNacos {
+		contract = realNacos()
 	}
-	if scenario.Draw != nil {
-		last = scenario.Draw.Until
-	}
-	if load, bounds := &scenario.Load, scenario.Bounds.OrDefaults(); last > 0 && load.Stop > 0 {
-		load.Stop = max(load.Stop, last+bounds.Converge+time.Second)
-		scenario.Lasts = max(scenario.Lasts, load.Stop+load.Timeout+bounds.Sync+4*load.ObserveInterval)
-	}
+	isLive := !d.Placement.IsSimulated()
+	return slices.DeleteFunc(slices.Clone(checker.Properties), func(p verdict.Property) bool {
+		switch p {
+		case verdict.Running:
+			return !d.Can.StartNodes
+		case verdict.Probed:
+			// Without network namespaces, real nodes would probe the clients' made-up addresses too.
+			isCertain := d.Can.ServeAsOwnNode && !s.Cluster.AsNacos && !isLive
+			return !isCertain && s.Load.Servers == 0
+		case verdict.Steady:
+			if isLive {
+				return true
+			}
+		case verdict.Converged:
+			if contract.Design.Preserves && len(s.Load.Silences) > 0 { // each node decides when it removes an instance
+				return true
+			}
+		}
+		return !judgedBy(contract, &s, p)
+	})
 }

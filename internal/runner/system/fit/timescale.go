@@ -44,7 +44,9 @@ func (s Scale) Plan(plan scenarios.Plan) scenarios.Plan {
 
 // Scenario returns the scenario stretched. Its clients make as many calls as before.
 func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
-	scenario.Plan, scenario.Lasts = s.Plan(scenario.Plan), s.At(scenario.Lasts)
+	plan := s.Plan(scenario.Plan)
+	scenario = scenario.Moved(s.At)
+	scenario.Plan = plan
 	if d := scenario.Draw; d != nil {
 		scenario.Draw = &scenarios.Draw{From: s.At(d.From), Until: s.At(d.Until), Kinds: d.Kinds}
 		if s.factor > 1 {
@@ -52,35 +54,17 @@ func (s Scale) Scenario(scenario scenarios.Scenario) scenarios.Scenario {
 		}
 	}
 	load := &scenario.Load
-	load.WarmUp, load.Stop = load.WarmUp+s.startup, s.At(load.Stop)
+	load.WarmUp = s.warmUp + s.startup
 	load.OperationsPerSecond /= float64(s.factor)
 	load.ObserveInterval *= s.factor
 	v := &load.Variety
-	v.CanaryAt, v.QuietFrom, v.QuietFor = s.At(v.CanaryAt), s.At(v.QuietFrom), v.QuietFor*s.factor
 	v.Pace, v.RivalPace = v.Pace*s.factor, v.RivalPace*s.factor
-	load.Silences = slices.Clone(load.Silences)
-	for i, silence := range load.Silences {
-		load.Silences[i].From, load.Silences[i].For = s.At(silence.From), silence.For*s.factor
-	}
-	load.RollCalls = slices.Clone(load.RollCalls)
-	for i, call := range load.RollCalls {
-		load.RollCalls[i].From = s.At(call.From)
-		load.RollCalls[i].For *= s.factor
-	}
-	load.Lulls = slices.Clone(load.Lulls)
-	for i, lull := range load.Lulls {
-		load.Lulls[i] = model.Lull{From: s.At(lull.From), For: lull.For * s.factor}
-	}
-	load.Scripted = slices.Clone(load.Scripted)
-	for i := range load.Scripted {
-		actions := slices.Clone(load.Scripted[i].Actions)
-		for j, action := range actions {
-			actions[j].At, actions[j].Until = s.At(action.At), s.At(action.Until)
+	for _, script := range load.Scripted { // Moved has copied them
+		for i, action := range script.Actions {
 			if action.Do != model.Heartbeat { // the registry decides their interval
-				actions[j].Every *= s.factor
+				script.Actions[i].Every *= s.factor
 			}
 		}
-		load.Scripted[i].Actions = actions
 	}
 	if s.factor > 1 { // the stretched run has time for these bounds
 		b := scenario.Bounds.OrDefaults()

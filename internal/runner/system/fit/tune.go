@@ -202,7 +202,8 @@ func (t *tuner) moveBounds() error {
 		effect.Recovery += effect.Warmup
 		grant(&t.scenario, verdict.ColdStart, verdict.Available)
 	}
-	t.scenario = t.scenario.WithBounds(Bounds(t.scenario, effect, t.written))
+	t.scenario.Bounds = Bounds(t.scenario, effect, t.written)
+	t.scenario = t.scenario.Scheduled(SystemOf(t.d, t.scenario))
 	return nil
 }
 
