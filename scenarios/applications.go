@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -17,7 +16,7 @@ import (
 	"muster/model/run"
 )
 
-// This file says what a team's own applications mean for a scenario. application_phases.go runs them.
+// This file says what a team's own applications mean for a scenario. Package execution runs them.
 
 // The roles of applications; see also Provider and Consumer. As with All, a step that undoes faults affects only those
 // that have such a fault, and a step that stops programs only those that run.
@@ -34,9 +33,9 @@ func Provider(number int) Role { return Role(run.RoleProvider + ":" + strconv.It
 // Consumer returns the role of one consumer, counted from 1.
 func Consumer(number int) Role { return Role(run.RoleConsumer + ":" + strconv.Itoa(number)) }
 
-// application returns the run.Machine.Role of the applications that a role names, or "". number is 0 for all of them,
+// Application returns the run.Machine.Role of the applications that a role names, or "". number is 0 for all of them,
 // and negative if it is invalid.
-func (r Role) application() (machineRole string, number int) {
+func (r Role) Application() (machineRole string, number int) {
 	for _, machineRole := range []string{run.RoleProvider, run.RoleConsumer} {
 		if string(r) == machineRole+"s" {
 			return machineRole, 0
@@ -49,30 +48,30 @@ func (r Role) application() (machineRole string, number int) {
 }
 
 func (r Role) isApplication() bool {
-	machineRole, _ := r.application()
+	machineRole, _ := r.Application()
 	return machineRole != ""
 }
 
-// isClient reports whether a role names no node, but muster's clients or applications.
-func (r Role) isClient() bool { return r.isWorkload() || r.isApplication() || r.namesInstances() }
+// IsClient reports whether a role names no node, but muster's clients or applications.
+func (r Role) IsClient() bool { return r.isWorkload() || r.isApplication() || r.namesInstances() }
 
 // NamesConsumers reports whether a fault is aimed at a consumer.
 func (p Plan) NamesConsumers() bool {
 	return p.names(func(r Role) bool {
-		machineRole, _ := r.application()
+		machineRole, _ := r.Application()
 		return machineRole == run.RoleConsumer
 	})
 }
 
 func (p Plan) names(matches func(Role) bool) bool {
-	return slices.ContainsFunc(p, func(s Step) bool { return slices.ContainsFunc(s.Fault.roles(), matches) })
+	return slices.ContainsFunc(p, func(s Step) bool { return slices.ContainsFunc(s.Fault.Roles(), matches) })
 }
 
 // standInService is the service of muster's own clients when they take the place of applications.
 const standInService = "shop"
 
-// witnessLoad is the load beside applications. Its clients show whether the registry works, and cost little.
-func witnessLoad() model.Load {
+// WitnessLoad is the load beside applications. Its clients show whether the registry works, and cost little.
+func WitnessLoad() model.Load {
 	return model.Load{
 		EphemeralClients: 2, EphemeralServices: 1, Subscribers: 1, OperationsPerSecond: 0.2,
 		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second, WarmUp: warmUp,
@@ -100,7 +99,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	a.Request = mergedRequest(a.Request, given.Request)
 	hasDefaultClients := s.IsBuiltIn() || s.open.clients
 	if hasDefaultClients && !hadAny {
-		load := witnessLoad()
+		load := WitnessLoad()
 		load.Protocol, load.WarmUp, load.Timeout = s.Load.Protocol, s.Load.WarmUp, s.Load.Timeout
 		load.CompactInterval, load.Namespace, load.Prefix = s.Load.CompactInterval, s.Load.Namespace, s.Load.Prefix
 		s.Load = load
@@ -171,7 +170,7 @@ func (s Scenario) applicationProblems() (wrong []problem) {
 			errors.New("observe_interval must be above 0, because observers show what the providers have registered")})
 	}
 	for i, step := range s.Plan {
-		for _, role := range step.Fault.roles() {
+		for _, role := range step.Fault.Roles() {
 			err := role.validateApplication(step.Fault.Kind, s.Applications)
 			if err != nil && len(wrong) <= maxProblems {
 				wrong = append(wrong, problem{fmt.Sprintf("plan[%d].fault", i), fmt.Errorf("step %d: %w", i+1, err)})
@@ -183,7 +182,7 @@ func (s Scenario) applicationProblems() (wrong []problem) {
 
 // validateApplication checks that a scenario has the applications that a role names, and that a kind suits them.
 func (r Role) validateApplication(kind run.Kind, a model.Applications) error {
-	machineRole, number := r.application()
+	machineRole, number := r.Application()
 	a = a.WithDefaults()
 	count := map[string]int{run.RoleProvider: a.Providers, run.RoleConsumer: a.Consumers}[machineRole]
 	switch {
@@ -208,95 +207,6 @@ func suitsApplications(kind run.Kind) bool {
 		return false
 	}
 	return slices.Contains([]run.Family{run.NetworkFamily, run.ClockFamily, run.SchedulingFamily}, kind.Family())
-}
-
-// ApplicationMachines returns the machines of the providers and the consumers, without addresses. A stage starts none
-// of their programs in Boot; the execution does that with a restart. The last provider starts only at the end.
-func (d Deployment) ApplicationMachines() (machines []run.Machine) {
-	a := d.Applications.WithDefaults()
-	for number := 1; a.Any() && number <= a.Providers+1; number++ {
-		machines = append(machines, run.Machine{Name: run.RoleProvider + strconv.Itoa(number), Role: run.RoleProvider})
-	}
-	for number := 1; number <= a.Consumers; number++ {
-		machines = append(machines, run.Machine{Name: run.RoleConsumer + strconv.Itoa(number), Role: run.RoleConsumer})
-	}
-	return machines
-}
-
-// CommandOf returns the command of an application's machine. It is empty if muster's own client stands in.
-func (d Deployment) CommandOf(m run.Machine) string {
-	if m.Role == run.RoleProvider {
-		return d.Applications.Provider
-	}
-	return d.Applications.Consumer
-}
-
-// StandInArguments is like WorkloadArguments for a workload in the place of the application on a machine, which must
-// have its address.
-func (d Deployment) StandInArguments(m run.Machine, nodes []string) ([]string, error) {
-	d.Load = model.Load{
-		EphemeralClients: 1, EphemeralServices: 1, Protocol: d.Load.Protocol, Timeout: d.Load.Timeout,
-		BeatInterval: cmp.Or(d.Load.BeatInterval, witnessLoad().BeatInterval), Lease: d.Load.Lease,
-		UnhealthyAfter: d.Load.UnhealthyAfter, Retry: d.Load.Retry, Etcd: d.Load.Etcd,
-	}
-	arguments, err := d.WorkloadArguments(run.Machine{}, nodes)
-	if m.Role == run.RoleProvider {
-		return slices.Concat(arguments, d.ObserverArguments(nil), []string{"--stand-in", m.Address}), err
-	}
-	return slices.Concat(arguments, d.ObserverArguments(nil), []string{"--stand-in", run.RoleConsumer}), err
-}
-
-// ObserverArguments returns the further arguments of a workload that observes the applications on some machines, which
-// must have their addresses.
-func (d Deployment) ObserverArguments(machines []run.Machine) []string {
-	if !d.Applications.Any() {
-		return nil
-	}
-	// The observers need to know only whether there is a provider. Its command would put paths into the trace.
-	a := d.Applications
-	observed := model.Applications{Service: a.Service}
-	if a.Provider != "" {
-		observed.Provider = run.RoleProvider
-	}
-	text, _ := json.Marshal(observed) // it cannot fail for strings
-	arguments := []string{"--applications", string(text)}
-	var consumers []string
-	for _, m := range machines {
-		if m.Role == run.RoleConsumer {
-			consumers = append(consumers, m.Name+"=http://"+m.Address)
-		}
-	}
-	if len(consumers) > 0 && d.callsConsumers() {
-		arguments = append(arguments, "--consumers", strings.Join(consumers, ","))
-	}
-	if a.Request != nil {
-		var providers []string
-		for _, m := range machines {
-			if m.Role == run.RoleProvider {
-				providers = append(providers, m.Name+"="+m.Address)
-			}
-		}
-		if len(providers) > 0 {
-			arguments = append(arguments, "--providers", strings.Join(providers, ","))
-		}
-	}
-	return arguments
-}
-
-func (d Deployment) callsConsumers() bool {
-	return d.Applications.Request != nil || d.Applications.ListURL("") != ""
-}
-
-// ObserverEnvironment returns the variables that belong to ObserverArguments. They hold what may be secret.
-func (d Deployment) ObserverEnvironment() []string {
-	if !d.callsConsumers() {
-		return nil
-	}
-	others := d.Applications
-	others.Request = nil // the workload finds those secrets itself, and a variable's size is limited
-	calls := model.Calls{Request: d.Applications.Request, List: others.List, Secrets: applications.Secrets(others)}
-	text, _ := json.Marshal(calls) // Validate has refused a rate that is not a number
-	return []string{model.EnvCalls + "=" + string(text)}
 }
 
 // applicationFlags returns the flags that give the scenario its applications.

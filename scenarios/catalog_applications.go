@@ -11,7 +11,7 @@ import (
 // stand in. They are the whole catalog of a command with applications, and [Find] knows them, but [Catalog] lacks them.
 func ApplicationCatalog() []Scenario {
 	const s = time.Second
-	provider, compacting := Provider(1), witnessLoad()
+	provider, compacting := Provider(1), WitnessLoad()
 	compacting.CompactInterval = 5 * s
 	// Where connections cannot be reset, the cut must outlast a client's keepalive and its next attempt to connect.
 	reconnect := func(at time.Duration) Plan {
@@ -84,7 +84,7 @@ func ApplicationCatalog() []Scenario {
 	}
 	for i, scenario := range all {
 		if scenario.Load.Timeout == 0 {
-			scenario.Load = witnessLoad()
+			scenario.Load = WitnessLoad()
 		}
 		scenario.Profiles, scenario.Applications = bothProfiles, model.Applications{Service: standInService}
 		scenario.Expect = Expect{verdict.Listed: verdict.Holds}

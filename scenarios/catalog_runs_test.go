@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -68,13 +69,13 @@ func TestCatalog(t *testing.T) {
 	verdicts := make([]map[verdict.Property]verdict.Verdict, len(jobs))
 	programs, err := guests()
 	require.NoError(t, err)
-	newStage := func() scenarios.Stage { return simulated.New(programs, simulated.Options{Trace: trace.None}) }
+	newStage := func() execution.Stage { return simulated.New(programs, simulated.Options{Trace: trace.None}) }
 	workers := runtime.GOMAXPROCS(0)
 	t.Run("runs", func(t *testing.T) {
-		for _, group := range scenarios.Groups(jobs, (len(jobs)+workers-1)/workers) {
+		for _, group := range execution.Groups(jobs, (len(jobs)+workers-1)/workers) {
 			t.Run(jobs[group[0]].String(), func(t *testing.T) {
 				t.Parallel()
-				scenarios.Together(t.Context(), newStage, jobs, group, func(i int, err error) {
+				execution.Together(t.Context(), newStage, jobs, group, func(i int, err error) {
 					if assert.NoError(t, err, jobs[i]) {
 						verdicts[i] = verdictsOn(t, jobs[i].Scenario, jobs[i].Seed, jobs[i].Folder)
 						recountTable(t, jobs[i].Folder)

@@ -61,7 +61,7 @@ func (f Fault) validateAddresses() error {
 			return fmt.Errorf("%s: the port of call must be between 1 and 65535, got %s", f.Kind, parts[1])
 		}
 	}
-	for _, role := range f.roles() {
+	for _, role := range f.Roles() {
 		tag, isTag := strings.CutPrefix(string(role), responsiblePrefix)
 		if !isTag || !numericAddress.MatchString(tag) {
 			continue

@@ -103,7 +103,7 @@ func (s *Scenario) fillDefaults(given func(path string) bool) {
 // fillApplications makes muster's clients stand in for the applications that a plan names, and gives a scenario with
 // applications the small load that suits them.
 func (s *Scenario) fillApplications(given func(path string) bool) {
-	a, l, witness := &s.Applications, &s.Load, witnessLoad()
+	a, l, witness := &s.Applications, &s.Load, WitnessLoad()
 	if s.Plan.names(Role.isApplication) && a.Provider+a.Consumer == "" {
 		a.Service = cmp.Or(a.Service, standInService)
 	}
@@ -168,7 +168,7 @@ func (s Scenario) defaultNodes() int {
 		if turn := step.Fault.Turn; turn != nil {
 			step.Fault.On = turn.Of
 		}
-		roles := slices.DeleteFunc(step.Fault.roles(), Role.isClient)
+		roles := slices.DeleteFunc(step.Fault.Roles(), Role.IsClient)
 		nodes = max(nodes, step.Fault.Kind.Fault().Nodes, len(roles))
 		for _, role := range roles {
 			nodes = max(nodes, role.number(nodePrefix))
@@ -200,7 +200,7 @@ func (p Plan) spares() (first, last int) {
 				last = max(last, number)
 			}
 		}
-		for _, role := range step.Fault.roles() {
+		for _, role := range step.Fault.Roles() {
 			named[role] = true
 		}
 	}
@@ -219,7 +219,7 @@ func (r Role) number(prefix string) int {
 
 // fillLoad fills in the load's fields, apart from those of the schedule. given reports whether the file sets one.
 func (s *Scenario) fillLoad(given func(field string) bool) {
-	l, zones := &s.Load, max(len(s.loadWithZones().Zones), 1)
+	l, zones := &s.Load, max(len(s.LoadWithZones().Zones), 1)
 	o := s.loosestObjectives()
 	s.open.deaths = cmp.Or(o.DeadListed, o.DeadHealthy) != nil && !given("silences") && !s.Applications.Any()
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.Shares() &&
@@ -244,7 +244,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 	}
 	switch {
 	case s.Applications.Any():
-		fill(&l.OperationsPerSecond, given("operations_per_second"), witnessLoad().OperationsPerSecond)
+		fill(&l.OperationsPerSecond, given("operations_per_second"), WitnessLoad().OperationsPerSecond)
 	case l.EphemeralClients+l.PersistentClients > 0:
 		fill(&l.OperationsPerSecond, given("operations_per_second"), rate)
 		fill(&l.ReadShare, given("read_share"), 0.5)
@@ -293,7 +293,7 @@ func servicesFor(clients int) int { return max(0, min((clients+1)/2, max(3, clie
 // namedClients returns the highest numbers of the clients that roles and silences name.
 func (s Scenario) namedClients() (ephemeral, persistent int) {
 	for _, step := range s.Plan {
-		for _, role := range step.Fault.roles() {
+		for _, role := range step.Fault.Roles() {
 			ephemeral = max(ephemeral, role.number(nodeOfPrefix+"e"), role.number("e"))
 			persistent = max(persistent, role.number(nodeOfPrefix+"p"), role.number("p"))
 		}

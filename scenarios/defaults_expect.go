@@ -229,7 +229,7 @@ func (s Scenario) outlook() (o outlook) {
 		out, clean := s.Cluster.byNodes(step.Fault).loses(nodes, s.Bounds.OrDefaults().Sync)
 		if stays || kind.Stays() {
 			lost, impaired = lost+out, impaired || !clean
-			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.isZone)
+			betweenZones := slices.ContainsFunc(slices.Concat(step.Fault.Sides...), Role.IsZone)
 			o.zoned = o.zoned || kind.Split == run.SplitZone || kind.Cuts() && betweenZones ||
 				step.Fault.namesWorkload() && kind.Family != run.ClockFamily
 			reachesClients := len(step.Fault.Sides) == 0 || o.zoned || betweenZones
@@ -261,9 +261,9 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 	f = f.withSingleFollowers(nodes)
 	count := func(roles []Role) int {
 		if slices.Contains(roles, All) || slices.Contains(roles, Others) {
-			return nodes - (len(f.roles()) - len(roles))
+			return nodes - (len(f.Roles()) - len(roles))
 		}
-		return len(slices.DeleteFunc(slices.Clone(roles), Role.isClient))
+		return len(slices.DeleteFunc(slices.Clone(roles), Role.IsClient))
 	}
 	step := run.Injection{Kind: f.Kind, Delay: f.Delay, Share: f.Share, Drift: f.Drift}
 	switch kind := f.Kind.Fault(); {
@@ -289,8 +289,8 @@ func (f Fault) loses(nodes int, sync time.Duration) (lost int, clean bool) {
 // withSingleFollowers returns the fault with a Follower for each of the nodes that Followers stands for.
 func (f Fault) withSingleFollowers(nodes int) Fault {
 	count := nodes - 1
-	for _, role := range f.roles() {
-		if !role.isClient() && !slices.Contains([]Role{Leader, Followers, Others, All}, role) {
+	for _, role := range f.Roles() {
+		if !role.IsClient() && !slices.Contains([]Role{Leader, Followers, Others, All}, role) {
 			count--
 		}
 	}

@@ -98,7 +98,7 @@ func listedDefects() []Defect {
 			"the tests of tools/bench: it needs keepBrokenConnections, and status 500 means an unknown outcome",
 		},
 		{
-			patientElections,
+			PatientElections,
 			"followers look for their leader every 5 to 6 s, and start an election after 5 s of silence",
 			ofNacos,
 			"the tests of tools/bench: an election takes as long as in a real cluster, which is late but not wrong",

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"time"
 
 	"muster/model/nacosrelease"
 )
@@ -43,7 +44,7 @@ func (c Cluster) release() nacosrelease.Release {
 // firstSwitches are the behaviours that older builds of the node have, which take them only as failpoints. Such builds
 // still run in replays and comparisons, so this list must not change.
 var firstSwitches = []string{
-	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", patientElections,
+	"consensus/keepBrokenConnections", "consensus/forwardToFormerLeader", PatientElections,
 	"distro/changeFromAnyone", "distro/deleteFromAnyone", "distro/snapshotOverNative", "liveness/takeOverLastBeats",
 	"registry/healthOverwrites", "probe/countsPerRegistration", "registry/keepsOldConnections", "node/restartsLikeJava",
 	"distro/verifyRenews", "distro/offersNothing", "liveness/wallClock", "membership/ignoresTimeouts",
@@ -159,5 +160,9 @@ var nacosDefects = []Defect{
 	},
 }
 
-// patientElections is the switch that gives the node the election timeout of Nacos.
-const patientElections = "consensus/patientElections"
+// PatientElections is the switch that gives the node the election timeout of Nacos.
+const PatientElections = "consensus/patientElections"
+
+// NacosRestarts is the time that a scenario for Cluster.AsNacos must have to spare for restarts. The run is extended if
+// they take longer.
+const NacosRestarts = 45 * time.Second

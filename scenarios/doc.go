@@ -1,14 +1,8 @@
-// Package scenarios defines scenarios, holds their [Catalog] and runs them. A [Scenario] is a value: a cluster, a load,
-// a plan of faults and the expected verdicts. A [Fault] names its targets by [Role], such as the current leader. An
-// [Injection] is a fault with its roles resolved to machines.
+// Package scenarios defines and validates scenarios, and holds their [Catalog]. A [Scenario] is a value: a cluster, a
+// load, a plan of faults and the expected verdicts. A [Fault] names its targets by [Role], such as the current leader.
 //
-// Start reading at scenario.go, with catalog_network.go for examples, and then resolved.go and drive.go. [Resolve]
-// turns a scenario and a seed into a [Resolved]. [Drive] runs that on a [Stage] and writes a run folder, which package
-// checker judges. A run in progress is an [Execution], which some stages can fork or checkpoint. [Together] uses
-// forks to simulate a shared beginning only once.
-//
-// There are two stages: internal/runner/simulated on simulated machines, and internal/runner/live on real processes.
-// This package must not import a stage, the simulator, the node or reports.
+// Start reading at scenario.go, with catalog_network.go for examples, and then resolved.go. [Resolve] turns a scenario
+// and a seed into a [Resolved], which internal/runner/execution runs.
 //
 // # Where to change what
 //
@@ -16,7 +10,7 @@
 //	a new kind of fault                            the steps in model/run/fault.go
 //	what a fault does to simulated machines        internal/runner/simulated/inject_*.go
 //	what a fault does to real processes            internal/runner/live/inject.go
-//	a new role, such as leader                     role.go, role_targets.go
+//	a new role, such as leader                     role.go, internal/runner/execution/role_targets.go
 //	how a scenario file is read and checked        file.go, limits.go, plan_problems.go
 //	a new field of scenario files                  scenario.go, limits.go, cmd/muster/scenarios/field_notes.go
 //	the defaults of omitted fields                 defaults.go, defaults_times.go, defaults_expect.go

@@ -73,10 +73,10 @@ func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 		return s
 	}
 	p := Planner{
-		Random: seeding{seed, s.Name}.stream("plan"), Kinds: s.Draw.Kinds, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
+		Random: Stream(seed, s.Name, "plan"), Kinds: s.Draw.Kinds, Nodes: s.Cluster.Nodes, Until: s.Draw.Until,
 		Stretch: s.Draw.Stretch,
 	}
-	ending := s.partialEnding(seeding{seed, s.Name}.stream("partial partition"))
+	ending := s.partialEnding(Stream(seed, s.Name, "partial partition"))
 	if len(ending) > 0 {
 		p.Until = ending[0].At
 	}

@@ -50,7 +50,7 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 	for _, kind := range drawKinds() {
 		require.True(t, seen[kind], "%s is never drawn", kind)
 	}
-	require.Equal(t, 10*time.Second, resolved(t, withDraw(run.KindKill), 1).firstFault())
+	require.Equal(t, 10*time.Second, resolved(t, withDraw(run.KindKill), 1).Scenario().Plan[0].At)
 	require.NotEqual(t, drawn(withDraw(run.KindKill, run.KindPause), 1).Plan,
 		drawn(withDraw(run.KindKill, run.KindPause), 2).Plan)
 }
@@ -68,7 +68,7 @@ func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
 			for seed := range uint64(800) {
 				plan := drawn(s, seed).Plan
 				last := plan[len(plan)-2]
-				isPartial := last.Fault.Kind == kind && !slices.Contains(last.Fault.roles(), Others)
+				isPartial := last.Fault.Kind == kind && !slices.Contains(last.Fault.Roles(), Others)
 				if isPartial && s.Draw.Until-last.At >= held {
 					require.Equal(t, Plan{last}, plan[:len(plan)-1].InForce(), "it is the only fault")
 					manners[fmt.Sprint(last.Fault.Period > 0, last.Fault.Rejects)] = true
@@ -106,14 +106,6 @@ func TestDrawSaysWhatIsWrong(t *testing.T) {
 		change(&s)
 		require.ErrorContains(t, s.Validate(), want)
 	}
-}
-
-func TestIntermittentCuts(t *testing.T) {
-	stage := &fakeStage{name: StageSimulated}
-	scenario := small(At(2*time.Second, Flapping(Isolate(Node(1)), 1600*time.Millisecond)), At(5*time.Second, Heal()))
-	_, err := Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
-	require.NoError(t, err)
-	require.Equal(t, []string{"2.8s: 1 false", "3.6s: 1 true", "4.4s: 1 false"}, stage.toggled)
 }
 
 // Every kind of fault that does harm is used by some scenario.

@@ -132,7 +132,7 @@ func (s Scenario) Family() (Family, bool) {
 // ForkTime returns the latest time at which the run of a branch can be forked from that of its member.
 func (s Scenario) ForkTime(member Scenario) time.Duration {
 	shared := 0
-	for samePlan(s.Plan, member.Plan, shared+1) {
+	for SamePlan(s.Plan, member.Plan, shared+1) {
 		shared++
 	}
 	at := min(s.Lasts, member.Lasts)

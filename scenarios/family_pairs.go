@@ -196,7 +196,7 @@ func pairTrial(pair [2]faultSort, turn int) Trial {
 func longTrial(sort faultSort, t target, form int) Trial {
 	fault := sort.forms(t)[form]
 	var roles []string
-	for _, role := range fault.roles() {
+	for _, role := range fault.Roles() {
 		roles = append(roles, string(role))
 	}
 	place := fmt.Sprintf("%s (%s of %s), beyond all timers", sort.name, fault.Kind, words.ListOf(roles))

@@ -36,7 +36,7 @@ func TestEveryPairOfSortsHasOneValidMember(t *testing.T) {
 func TestEachFaultOfAPairMeetsTheOtherAtEachRole(t *testing.T) {
 	isOf := func(sort faultSort, at target, step Step) bool {
 		return slices.ContainsFunc(sort.forms(at), func(form Fault) bool {
-			return form.Kind == step.Fault.Kind && slices.Equal(form.roles(), step.Fault.roles())
+			return form.Kind == step.Fault.Kind && slices.Equal(form.Roles(), step.Fault.Roles())
 		})
 	}
 	sorts := faultSorts()

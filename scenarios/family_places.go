@@ -45,7 +45,7 @@ func everyPlace() Family {
 // diskSurveys returns short runs that reach the code for the disk: the first start, elections, snapshots, compaction,
 // recovery and a rejoin. The first survey that reaches a place gets it, so those with more data at stake come first.
 func diskSurveys() []Trial {
-	const from = forming + 4*time.Second
+	const from = Forming + 4*time.Second
 	return []Trial{
 		diskSurvey("a shutdown", At(from, Terminate(Follower)), At(from+2*time.Second, Restart(Victims))),
 		diskSurvey("a failover", At(from, Isolate(Leader)), At(from+4*time.Second, Heal())),
@@ -65,7 +65,7 @@ func diskSurvey(of string, plan ...Step) Trial {
 		Load: model.Load{
 			PersistentClients: 3, PersistentServices: 1, OperationsPerSecond: 12, ReadShare: 0.2,
 			ReadModes: []model.ReadMode{model.ReadLinearizable}, Timeout: time.Second,
-			BeatInterval: defaultLoad().BeatInterval, ObserveInterval: time.Second, WarmUp: forming,
+			BeatInterval: defaultLoad().BeatInterval, ObserveInterval: time.Second, WarmUp: Forming,
 		},
 		Plan: append(plan, At(triedUntil, Heal())), // the schedule must leave time for the latest trial
 		Bounds: history.Bounds{

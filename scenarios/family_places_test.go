@@ -10,7 +10,7 @@ import (
 )
 
 func TestAPlaceIsTornAtItsLatestWriteThatCanTear(t *testing.T) {
-	const call, early, late = "write in main.store@0123abcd", forming + time.Second, forming + 2*time.Second
+	const call, early, late = "write in main.store@0123abcd", Forming + time.Second, Forming + 2*time.Second
 	sites := []Site{
 		{Node: 1, Call: call, Times: []time.Duration{early, late}},
 		{Node: 2, Call: call, Times: []time.Duration{early}, TearableTimes: []time.Duration{early}},

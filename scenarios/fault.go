@@ -96,19 +96,19 @@ func Undo(kind run.Kind) Fault {
 	return Fault{Kind: kind.Remedy(), On: Side(Victims)}
 }
 
-// roles returns all roles that a fault names.
-func (f Fault) roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
+// Roles returns all roles that a fault names.
+func (f Fault) Roles() []Role { return slices.Concat(f.On, slices.Concat(f.Sides...)) }
 
-// validate checks the fault against a cluster's size. The machines in names count as valid roles too.
-func (f Fault) validate(nodes, spares int, names ...string) error {
+// Validate checks the fault against a cluster's size. The machines in names count as valid roles too.
+func (f Fault) Validate(nodes, spares int, names ...string) error {
 	var wrong []error
 	for _, mistake := range f.mistakes(nodes, spares, names...) {
 		wrong = append(wrong, mistake.error)
 	}
-	return errors.Join(wrong...)
+	return errors.Join(append(wrong, f.validateAddresses())...)
 }
 
-// mistakes returns the errors of validate, each with the key that it concerns.
+// mistakes returns the errors of Validate, except those in addresses, each with the key that it concerns.
 func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) {
 	add := func(key string, err error) {
 		isRepeated := func(other partError) bool { return other.Error() == err.Error() }
@@ -142,7 +142,7 @@ func (f Fault) mistakes(nodes, spares int, names ...string) (wrong []partError) 
 	if f.For != 0 || f.Gap != 0 {
 		add("for", fmt.Errorf("%s: only ReadFile turns For into a step; add the step that undoes the fault", f.Kind))
 	}
-	for _, role := range f.roles() {
+	for _, role := range f.Roles() {
 		if len(wrong) <= maxProblems && !slices.Contains(names, string(role)) {
 			add("roles", f.validateRole(role, nodes+spares))
 		}
@@ -232,9 +232,9 @@ func (f Fault) validateNames(names run.Naming) error {
 	sides := len(f.Sides)
 	switch names {
 	case run.NamesNobody:
-		if len(f.roles()) > 0 {
+		if len(f.Roles()) > 0 {
 			return fmt.Errorf("%s has the targets %v, but must have none because it applies to all machines",
-				f.Kind, f.roles())
+				f.Kind, f.Roles())
 		}
 		return nil
 	case "", run.NamesMachines, run.NamesOne, run.NamesClients:

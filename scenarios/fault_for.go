@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -21,15 +20,11 @@ import (
 
 // Reverts reports whether this step undoes an earlier fault, on the machines that both have.
 func (f Fault) Reverts(earlier Fault) bool {
-	return reverts(f.Kind, f.Undoes, earlier.Kind, earlier.ID)
+	return Reverts(f.Kind, f.Undoes, earlier.Kind, earlier.ID)
 }
 
-// reverts reports whether one injection undoes an earlier one, on the machines that both have.
-func (s *Injection) reverts(earlier *Injection) bool {
-	return reverts(s.Kind, s.Undoes, earlier.Kind, earlier.ID)
-}
-
-func reverts(remedy run.Kind, undoes string, fault run.Kind, id string) bool {
+// Reverts is [Fault.Reverts] for the kinds of the two steps, the Undoes of the later one and the ID of the earlier one.
+func Reverts(remedy run.Kind, undoes string, fault run.Kind, id string) bool {
 	return (undoes == "" || undoes == id) && slices.Contains(fault.Fault().UndoneBy, remedy)
 }
 
@@ -237,62 +232,4 @@ func (p Plan) forProblems(lasts time.Duration, isSet func(step int) bool) (wrong
 		}
 	}
 	return wrong
-}
-
-// lateness returns how much later than planned the steps with Step.Postpones have come so far.
-func (e *Execution) lateness() time.Duration { return e.latenessOf(len(e.plan.Injections)) }
-
-// latenessOf is lateness for a number of first steps.
-func (e *Execution) latenessOf(steps int) time.Duration {
-	for i := len(e.late); i < steps; i++ {
-		late := e.latenessOf(i)
-		if step, record := e.scenario.Plan[i], e.plan.Injections[i]; step.Postpones && record.Skipped == "" {
-			planned := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
-			if step.AfterWrite {
-				planned += e.delayOf(i, step.Within, late)
-			}
-			late = max(late, record.At-planned)
-		}
-		e.late = append(e.late, late)
-	}
-	if steps == 0 {
-		return 0
-	}
-	return e.late[steps-1]
-}
-
-// runLateSteps injects the steps that Step.Postpones has moved beyond the end of the run, and then gives the nodes the
-// planned time after the last one.
-func (e *Execution) runLateSteps(ctx context.Context) error {
-	if _, remain := e.Next(); !remain || e.lateness() == 0 {
-		return nil
-	}
-	for at, remain := e.Next(); remain; at, remain = e.Next() {
-		within := e.scenario.Plan[len(e.plan.Injections)].Within
-		if err := e.runUntil(ctx, max(at, e.Now())+within+tick); err != nil {
-			return err
-		}
-	}
-	return e.advance(ctx, e.scenario.Lasts+e.lateness())
-}
-
-// sharedDelay returns by how much the fault that a step undoes came after its time, up to the step's Within.
-func (e *Execution) sharedDelay(step Step) time.Duration {
-	done := e.scenario.Plan[:len(e.plan.Injections)]
-	i := slices.IndexFunc(done, func(earlier Step) bool { return earlier.Fault.ID == step.Fault.Undoes })
-	if i < 0 {
-		return 0
-	}
-	return e.delayOf(i, step.Within, e.latenessOf(i))
-}
-
-// delayOf returns by how much the step with an index came after its time because of its Within, up to a limit. late
-// is the lateness before it.
-func (e *Execution) delayOf(i int, limit, late time.Duration) time.Duration {
-	step := e.scenario.Plan[i]
-	began := step.drawn(seeding{e.seed, e.scenario.Name}, i+1)
-	if record := e.plan.Injections[i]; step.AfterWrite {
-		began = cmp.Or(record.Began, record.At) - max(e.postponed()+e.planDelay(), late)
-	}
-	return min(max(began-step.At, 0), limit)
 }

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,9 +57,8 @@ func (s Scenario) singleRoles(f Fault) (roles []Role) {
 		case Consumers:
 			roles = appendNew(roles, numbered(Consumer, max(a.Consumers, 1))...)
 		case Clients:
-			d := Deployment{Cluster: s.Cluster, Load: s.Load, Faults: s.Plan.Kinds()}
-			d.Cluster.Nodes = s.nodesOfTurns()
-			for _, m := range d.Workloads() {
+			s.Cluster.Nodes = s.nodesOfTurns()
+			for _, m := range s.Cluster.Workloads(s.Load, s.Plan.Kinds()) {
 				roles = appendNew(roles, Role(m.Name))
 			}
 		default:
@@ -105,7 +103,7 @@ func (s Scenario) turnsOf(f Fault) (targets []Role, certain int) {
 		named     = count(Role.isFixed)
 		drawn     = count(is(Follower, Any))
 		looked    = count(Role.dependsOnRun) - drawn - count(is(Followers))
-		noNodes   = count(func(role Role) bool { return role.isClient() || role.isZone() })
+		noNodes   = count(func(role Role) bool { return role.IsClient() || role.IsZone() })
 		hitsAll   = count(is(All, Others)) > 0
 		followers = count(is(Followers)) > 0
 		least     = min(max(named, min(looked, 1))+drawn, nodes)
@@ -130,30 +128,6 @@ func (s Scenario) turnsOf(f Fault) (targets []Role, certain int) {
 		spare = 0
 	}
 	return targets[:min(len(targets), most+noNodes)], least + noNodes
-}
-
-// targetOfTurn returns the role of the machine whose turn it is.
-func (c *roster) targetOfTurn(number int, fault Fault) ([]Role, error) {
-	turn := fault.Turn
-	targets, hasBegun := c.Turns[turn.Fault]
-	if !hasBegun {
-		named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}, isRolling: true}
-		if err := named.take(turn.Of); err != nil {
-			return nil, err
-		}
-		for _, role := range turn.Of {
-			if machines := named.next(role); role.isZone() || role.isClient() {
-				targets = appendNew(targets, role)
-			} else {
-				targets = appendNew(targets, rolesOf(machines)...)
-			}
-		}
-		c.Turns[turn.Fault] = targets
-	}
-	if turn.Number > len(targets) {
-		return nil, errors.New("each target has had its turn")
-	}
-	return Side(targets[turn.Number-1]), nil
 }
 
 // validateTurn checks Fault.Turn, which a file may have copied.

@@ -140,7 +140,7 @@ func kindsLike(kind run.Kind) (kinds []run.Kind) {
 	}
 	names = spelling.Near(string(kind), names)
 	if len(names) > 1 { // words such as latency also lead to the kind delay, which is about goroutines
-		names = without(names, []string{string(run.KindDelay)})
+		names = slices.DeleteFunc(names, func(name string) bool { return name == string(run.KindDelay) })
 	}
 	const few = 3
 	if len(names) <= few {
@@ -221,7 +221,9 @@ func stepHint(path, key string, object document.Node) (hint, meant string) {
 	}
 	found := spelling.Near(key, slices.DeleteFunc(candidates, unfit))
 	// Any word for the one parameter that the fault lacks means that parameter.
-	missing = without(slices.DeleteFunc(missing, unfit), []string{"kind", "on", "sides"})
+	missing = slices.DeleteFunc(missing, func(key string) bool {
+		return unfit(key) || key == "kind" || key == "on" || key == "sides"
+	})
 	if len(found) == 0 && len(missing) == 1 {
 		found = missing
 	}

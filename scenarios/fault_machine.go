@@ -1,8 +1,6 @@
 package scenarios
 
 import (
-	"errors"
-
 	"muster/model/run"
 )
 
@@ -26,10 +24,6 @@ func BackUpDisk(roles ...Role) Fault { return Fault{Kind: run.KindBackUpDisk, On
 
 // RestoreDisk kills the program on machines, if it runs, and replaces each data folder by its latest backup.
 func RestoreDisk(roles ...Role) Fault { return Fault{Kind: run.KindRestoreDisk, On: roles} }
-
-// ErrNoBackup is wrapped by a stage's error for a RestoreDisk of a machine without a backup. The execution records the
-// fault as skipped and continues.
-var ErrNoBackup = errors.New("no earlier " + string(run.KindBackUpDisk) + " names the machine")
 
 // Restart boots machines again.
 func Restart(roles ...Role) Fault { return Fault{Kind: run.KindRestart, On: roles} }

@@ -3,46 +3,13 @@ package scenarios
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"muster/model/document"
+	"muster/model/run"
 	"muster/sim"
 )
-
-func TestSchedulingFaultsInFiles(t *testing.T) {
-	const preempt, delay = `"kind": "preempt", "on": ["node:1"]`, `"kind": "delay", "on": ["node:1"]`
-	for _, c := range []struct{ fault, words, wrong string }{
-		{fault: preempt, words: "preempt the goroutines of n1"},
-		{fault: preempt + `, "share": 0.05, "delay": "20ms"`, words: "of n1 at 5 % of the sites for up to 20ms"},
-		{fault: preempt + `, "site": "a.go:1, raft"`, words: "of n1 at a.go:1, raft"},
-		{fault: preempt + `, "site": "raft", "share": 0.5`, words: "of n1 at 50 % of the sites in raft"},
-		{fault: delay + `, "site": "a.go:1", "delay": "1s"`, words: "delay a goroutine of n1 by 1s at a.go:1"},
-		{fault: preempt + `, "share": 2`, wrong: "preempt: share must be above 0 and at most 1, got 2"},
-		{fault: preempt + `, "delay": "-1s"`, wrong: "preempt: delay must be above 0, got -1s"},
-		{fault: preempt + `, "delay": "2h"`, wrong: "preempt: delay must be at most 1h, got 2h0m0s"},
-		{fault: preempt + `, "site": "a.go,"`, wrong: `preempt: invalid site ""`},
-		{fault: delay + `, "delay": "1s"`, wrong: "delay: site is missing; give a file and a line"},
-		{fault: delay + `, "site": "a.go:1"`, wrong: "delay: delay must be above 0, got 0s"},
-		{fault: delay + `, "site": "a.go:0", "delay": "1s"`, wrong: `invalid site "a.go:0": must be a line such as`},
-		{fault: delay + `, "site": "a.go,b.go", "delay": "1s"`, wrong: "site must be a single one"},
-		{fault: `"kind": "pause", "on": ["any"], "site": "a.go"`, wrong: "pause cannot have a site"},
-	} {
-		var fault Fault
-		d, err := document.Parse("", []byte("{"+c.fault+"}"))
-		require.NoError(t, err)
-		err = d.Decode(&fault)
-		require.NoError(t, err, c.fault)
-		if err = fault.validate(3, 0); c.wrong != "" {
-			require.ErrorContains(t, err, c.wrong)
-			continue
-		}
-		require.NoError(t, err, c.fault)
-		_, words, err := troupe(1).resolve(1, fault)
-		require.NoError(t, err)
-		require.Contains(t, words, c.words)
-	}
-}
 
 // A scenario must not accept a site that the simulator refuses later.
 func FuzzSitesFollowTheSimulatorsRule(f *testing.F) {
@@ -54,4 +21,24 @@ func FuzzSitesFollowTheSimulatorsRule(f *testing.F) {
 	f.Fuzz(func(t *testing.T, site string) {
 		require.Equal(t, fmt.Sprint(sim.CheckSite(site)), fmt.Sprint(checkSite(site)))
 	})
+}
+
+func TestWrongSelectionsAreRefused(t *testing.T) {
+	for want, fault := range map[string]Fault{
+		`invalid call "fsync": must be one of create,`: FailCall(Any, "fsync"),
+		`invalid call "sync@12"`:                       CrashAfterCall(Any, "sync@12"),
+		`invalid call ""`:                              StallCall(Any, "", time.Second),
+		"kill cannot have a port":                      OnPort(Kill(Any), 7848),
+		"65535":                                        OnPort(Isolate(Any), 70000),
+		"use fail-send":                                FailCall(Any, "send"),
+		"call must be a send":                          LoseAnswer(Any, "sync"),
+		`"send to port 8848 (POST)"`:                   LoseAnswer(Any, "send POST"),
+		"use fail-call":                                FailSend(Any, "sync"),
+		`kill cannot have "call"`:                      atCall(run.KindKill, Any, "sync", 0),
+		`such as wal/, got "*.db"`: {
+			Kind: run.KindBitRot, On: Side(Any), Parameters: Parameters{Bits: 1, Files: "*.db"},
+		},
+	} {
+		require.ErrorContains(t, fault.Validate(3, 0), want)
+	}
 }

@@ -250,15 +250,6 @@ func TestTheManualsScenario(t *testing.T) {
 	require.Equal(t, []run.Kind{run.KindZone, run.KindHeal}, read[0].Plan.Kinds())
 }
 
-func TestRunsOfFilesNameThemToRunAgain(t *testing.T) {
-	scenario := small(At(time.Second, Isolate(Leader)))
-	scenario.File = "my own/zone.json"
-	written, err := Drive(t.Context(), &fakeStage{name: StageSimulated},
-		resolved(t, scenario, 7), run.Folder(t.TempDir()))
-	require.NoError(t, err)
-	require.Equal(t, "muster simulate 'my own/zone.json' --seed 7 --profile nacos1", written.Replay)
-}
-
 // Whatever a file holds, it is refused or yields scenarios that can be run.
 func FuzzScenarioFile(f *testing.F) {
 	f.Add(small(At(5*time.Second, SlowLink(Leader, Others, time.Second))).Text())

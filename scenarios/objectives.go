@@ -93,7 +93,7 @@ func (s Scenario) wantedDeaths() (all []death) {
 		if kind.Lasts() && isLong {
 			d.at += time.Second
 		}
-		if zones := s.loadWithZones().Zones; kind.Cuts() && len(zones) > 0 {
+		if zones := s.LoadWithZones().Zones; kind.Cuts() && len(zones) > 0 {
 			for _, zone := range zones {
 				all = append(all, death{at: d.at, nodes: zone.Nodes})
 			}
@@ -121,7 +121,7 @@ func (s Scenario) neededDeaths() int {
 // deaths returns a silence for each of wantedDeaths, as far as there are clients. Those that the plan names stay alive,
 // and so do the last of each zone.
 func (s Scenario) deaths() (silences []model.Silence) {
-	load := s.loadWithZones()
+	load := s.LoadWithZones()
 	if s.Cluster.Nodes < 1 || load.EphemeralServices < 1 {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (s Scenario) deaths() (silences []model.Silence) {
 	s.Load.Silences = nil // those of an earlier call, whose clients may die again
 	spared, _ := s.namedClients()
 	living := map[string]int{}
-	zoneOf := func(client int) string { return s.Cluster.zoneOf(run.Machine{Name: NodeName(homes[client] + 1)}) }
+	zoneOf := func(client int) string { return s.Cluster.ZoneOf(run.Machine{Name: NodeName(homes[client] + 1)}) }
 	var candidates []int
 	for client := range homes {
 		if living[zoneOf(client)]++; client >= spared {

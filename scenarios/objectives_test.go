@@ -7,8 +7,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"muster/model/run"
 )
 
 const twoZones = "cluster: {zones: {east: [n1, n2, n3], west: [n4, n5]}}\n"
@@ -20,7 +18,7 @@ func inWest(homes []int) int {
 
 func TestEachZoneHasClientsOfEachKind(t *testing.T) {
 	for _, load := range []string{"{}", "{ephemeral_clients: 2, persistent_clients: 5, subscribers: 2}"} {
-		l := filled(t, twoZones+"plan: []\nload: "+load).loadWithZones()
+		l := filled(t, twoZones+"plan: []\nload: "+load).LoadWithZones()
 		p := l.Place(5)
 		for _, homes := range [][]int{p.Ephemeral, p.Persistent, p.Subscribers} {
 			assert.True(t, 0 < inWest(homes) && inWest(homes) < len(homes), "%s: %v", load, homes)
@@ -35,7 +33,7 @@ func TestEachZoneHasClientsOfEachKind(t *testing.T) {
 
 func TestAFileSaysHowManyClientsAZoneHas(t *testing.T) {
 	l := filled(t, twoZones+"load: {zones: {east: {ephemeral_clients: 9, subscribers: 1}, "+
-		"west: {ephemeral_clients: 2, persistent_clients: 3}}}").loadWithZones()
+		"west: {ephemeral_clients: 2, persistent_clients: 3}}}").LoadWithZones()
 	p := l.Place(5)
 	assert.Equal(t, []int{11, 3, 1}, []int{len(p.Ephemeral), len(p.Persistent), len(p.Subscribers)})
 	assert.Equal(t, []int{2, 3, 0}, []int{inWest(p.Ephemeral), inWest(p.Persistent), inWest(p.Subscribers)})
@@ -44,7 +42,7 @@ func TestAFileSaysHowManyClientsAZoneHas(t *testing.T) {
 func TestAClientDiesInEachFault(t *testing.T) {
 	const cut = `{at: 30s, for: 1m, kind: partition, sides: [["zone:east"], ["zone:west"]]}`
 	s := filled(t, twoZones+"objectives: {dead_listed: 1m}\nplan: ["+cut+", {at: 2m, for: 9s, kind: crash, on: n5}]")
-	homes := s.loadWithZones().Place(5).Ephemeral
+	homes := s.LoadWithZones().Place(5).Ephemeral
 	require.Len(t, s.Load.Silences, 3)
 	for i, want := range []struct {
 		at    time.Duration
@@ -66,16 +64,6 @@ func TestFewClientsSufficeForADeathInEachFault(t *testing.T) {
 	assert.Len(t, resolved(t, s, 1).Scenario().Load.Silences, 3)
 }
 
-func TestDeathsFollowPostponedSteps(t *testing.T) {
-	s := filled(t, "objectives: {dead_listed: 1m}\n"+
-		"plan: [{at: 30s, for: 5s, gap: 5s, kind: kill, on: all, postpones: true}]")
-	s.Cluster.AsNacos = true
-	_, steps := played(t, s, 1)
-	for i, stop := range slices.DeleteFunc(steps, run.Injection.Ends) {
-		assert.Equal(t, stop.At+time.Second, resolved(t, s, 1).Scenario().Load.Silences[i].From)
-	}
-}
-
 func TestAFaultWithAGapRollsOverItsTargets(t *testing.T) {
 	rolling := filled(t, twoZones+`plan: [{at: 10s, for: 5s, gap: 20s, kind: terminate, on: ["zone:west", n1]},
   {at: 20s, kind: clock-jump, on: n2, offset: 1s}]`)
@@ -83,18 +71,6 @@ func TestAFaultWithAGapRollsOverItsTargets(t *testing.T) {
 		"35s terminate, on: n5, for: 5s", "60s terminate, on: n1, for: 5s"))
 	assert.Equal(t, written.Plan, rolling.Plan)
 	assert.Len(t, filled(t, "nodes: 4\n"+planOf("10s kill, on: all, for: 1s, gap: 1s")).Plan, 8)
-}
-
-func TestStepsWaitForSlowRestartsOnlyIfTheFileAllowsIt(t *testing.T) {
-	for allows, want := range map[string][]time.Duration{"false": {30, 33, 36}, "true": {30, 43, 56}} {
-		s := filled(t, "plan: [{at: 30s, for: 2s, gap: 1s, kind: kill, on: all, postpones: "+allows+"}]")
-		s.Cluster.AsNacos = true
-		_, steps := played(t, s, 1)
-		for i, stop := range slices.DeleteFunc(steps, run.Injection.Ends) {
-			assert.Equal(t, want[i]*time.Second, stop.At, allows)
-			assert.Equal(t, stop.At-time.Duration(30+3*i)*time.Second, stop.Late, allows)
-		}
-	}
 }
 
 func TestMistakesWithZonesAndGaps(t *testing.T) {

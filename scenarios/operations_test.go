@@ -58,12 +58,3 @@ func TestDefaultsFollowOperations(t *testing.T) {
 		require.Equal(t, silent, read[0].Load.Silences[0].Client, "no list shows the death of "+offline)
 	}
 }
-
-func TestTheLastNodeCannotBeDrained(t *testing.T) {
-	c := troupe(1, state("n2", "leader", 2))
-	injection, _, err := c.resolve(1, DrainNode(Leader))
-	require.NoError(t, err)
-	c.injected(injection)
-	_, _, err = c.resolve(2, DrainNode(Node(1), Node(3), Node(4), Node(5)))
-	require.ErrorContains(t, err, "no node left")
-}

@@ -29,9 +29,7 @@ func TestOver(t *testing.T) {
 	require.Equal(t, killed.Plan[1].At-5*time.Second, over.Plan[1].At, "its instances expire that much sooner")
 	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {
-		execution, err := newExecution(&fakeStage{}, resolved(t, killed.Over(protocol), 7), run.Folder(t.TempDir()))
-		require.NoError(t, err)
-		require.Equal(t, want, execution.run.Protocol)
+		require.Equal(t, want, resolved(t, killed.Over(protocol), 7).Run(StageSimulated).Protocol)
 	}
 	details, err := over.JSON()
 	require.NoError(t, err)

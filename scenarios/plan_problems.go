@@ -70,7 +70,7 @@ func (s Scenario) planProblems() []problem {
 		if err := s.validateOperation(step); err != nil {
 			complain(".fault", "step %d: %w", i+1, partError{err, "at"})
 		}
-		for _, role := range step.Fault.roles() {
+		for _, role := range step.Fault.Roles() {
 			if err := role.validateClient(s.Load, step.At); err != nil {
 				complain(".fault", "step %d: %w", i+1, partError{err, "at"})
 			}

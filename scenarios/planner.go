@@ -313,7 +313,8 @@ func (p *Planner) undo(at time.Duration, kind run.Kind) {
 }
 
 func (p *Planner) add(step Step) {
-	p.Plan, p.open = append(p.Plan, step), stillInForce(p.open, step)
+	p.Plan = append(p.Plan, step)
+	p.open = append(p.open, step).InForce()
 }
 
 // slowSyncs makes the syncs of all nodes take some time. That does not count as a fault in force.
@@ -363,14 +364,6 @@ func (p Plan) InForce() (open Plan) {
 		}
 	}
 	return open
-}
-
-// stillInForce updates the faults in force for one more step.
-func stillInForce(open Plan, step Step) Plan {
-	if step.Fault.Kind.Lasts() {
-		return append(open, step)
-	}
-	return slices.DeleteFunc(open, func(s Step) bool { return step.Fault.Reverts(s.Fault) })
 }
 
 // MaybeHalfOpen applies HalfOpenCuts to a fault.

@@ -124,7 +124,7 @@ func TestCutsAreHalfOpenOnlyOnRequest(t *testing.T) {
 				Kinds: []run.Kind{run.KindCut, run.KindIsolate}, HalfOpenCuts: isAllowed,
 			}
 			for _, step := range p.Finish(0) {
-				require.NoError(t, step.Fault.validate(p.Nodes, 0))
+				require.NoError(t, step.Fault.Validate(p.Nodes, 0))
 				drawn[step.Fault.HalfOpen] = true
 			}
 		}
@@ -145,7 +145,7 @@ func TestExtremePlansCanBeCarriedOut(t *testing.T) {
 		require.NoError(t, s.Validate(), "seed %d", seed)
 		require.Empty(t, s.Plan.InForce(), "seed %d", seed)
 		for i, step := range s.Plan {
-			named := len(slices.DeleteFunc(step.Fault.roles(), func(r Role) bool { return r != Any && r != Leader }))
+			named := len(slices.DeleteFunc(step.Fault.Roles(), func(r Role) bool { return r != Any && r != Leader }))
 			before := s.Plan[:i].InForce()
 			for _, open := range before {
 				kind := open.Fault.Kind

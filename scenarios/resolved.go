@@ -2,13 +2,21 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"time"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
 
 	"muster/checker/applications"
-	"muster/checker/history"
+	"muster/model"
 	"muster/model/run"
+	"muster/model/seeded"
 )
 
 // A scenario changes twice on its way to a run, and never during one:
@@ -30,8 +38,6 @@ type Resolved struct {
 	details json.RawMessage
 	// phase is nil unless the seed has moved the plan.
 	phase *run.Phase
-	// bounds are the scenario's, with the defaults filled in.
-	bounds history.Bounds
 }
 
 // Resolve validates a scenario that has been fitted to its system, and makes the choices that depend on the seed: it
@@ -53,7 +59,7 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 	if err != nil {
 		return Resolved{}, err
 	}
-	return Resolved{scenario: s, seed: seed, details: details, phase: phase, bounds: s.Bounds.OrDefaults()}, nil
+	return Resolved{scenario: s, seed: seed, details: details, phase: phase}, nil
 }
 
 // ResolveRun returns the scenario and the seed of a recorded run.
@@ -82,27 +88,122 @@ func (s Scenario) WasRun(r run.Run) bool {
 // caller must not change its lists and maps.
 func (r Resolved) Scenario() Scenario { return r.scenario }
 
-// firstFault returns the time of the first fault, or the run's length if there is none.
-func (r Resolved) firstFault() time.Duration {
-	if len(r.scenario.Plan) == 0 {
-		return r.scenario.Lasts
+// Run returns what run.json says when the run begins on a stage. [ResolveRun] is its inverse.
+func (r Resolved) Run(stage string) run.Run {
+	s := r.scenario
+	made := run.Run{
+		Format: run.Format, Scenario: s.Name, Claim: s.Claim, Seed: r.seed, Stage: stage,
+		Profile: string(s.Profiles[0]), Options: map[string]string{}, Varied: s.Varied, Known: s.Known,
+		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
+		Replay: ReplayCommand(stage, s, r.seed), Expect: map[string]string{}, Details: r.details,
+		ZoneDelay: s.Cluster.longestDelay(), WrittenBounds: s.writtenBounds, Phase: r.phase, Harsh: s.Harsh,
+		Definition: s.Definition,
 	}
-	return r.scenario.Plan[0].drawn(seeding{r.seed, r.scenario.Name}, 1)
+	if s.Load.Protocol != model.HTTP {
+		made.Protocol = string(s.Load.Protocol)
+	}
+	for property, outcome := range s.Expect {
+		made.Expect[string(property)] = string(outcome)
+	}
+	if defects := s.Cluster.Defects(); len(defects) > 0 {
+		made.Options[run.OptionDefects] = strings.Join(defects, ", ")
+	}
+	if s.Cluster.AsNacos {
+		made.Options[run.OptionAsNacos] = "true"
+	}
+	if release := s.Cluster.release(); release != "" {
+		made.Options[run.OptionNacosRelease] = string(release)
+	}
+	return made
 }
 
-// deploy returns what a stage is to start. It is decoded from the details, so the stage has a copy of its own, and gets
-// what a replay would. Only this copy has the secrets of the applications.
-func (r Resolved) deploy(folder run.Folder) (Deployment, error) {
-	var own Scenario
-	if err := json.Unmarshal(r.details, &own); err != nil {
-		return Deployment{}, fmt.Errorf("scenario %s: %w", r.scenario.Name, err)
-	}
-	revealed, err := applications.Reveal(own.Applications)
-	if err != nil {
-		return Deployment{}, fmt.Errorf("scenario %s: %w", own.Name, err)
-	}
-	return Deployment{
-		Scenario: own.Name, Seed: r.seed, Cluster: own.Cluster, Load: own.loadWithZones(),
-		Faults: own.Plan.Kinds(), Lasts: own.Lasts, Folder: folder, Applications: revealed,
-	}, nil
+// Seed returns the seed.
+func (r Resolved) Seed() uint64 { return r.seed }
+
+// SameBeginning reports whether two scenarios, run with one seed, are identical until the first fault. Both must be
+// without a Draw and a pending shift, as those of [Resolved.Scenario] and of a search are.
+func SameBeginning(one, other Scenario) bool {
+	return one.Profiles[0] == other.Profiles[0] && slices.Equal(one.Plan.needs(), other.Plan.needs()) &&
+		reflect.DeepEqual(one.Cluster, other.Cluster) && reflect.DeepEqual(one.Load, other.Load) &&
+		reflect.DeepEqual(one.Applications, other.Applications)
 }
+
+// SamePlan reports whether the first steps of two plans are equal.
+func SamePlan(one, other Plan, steps int) bool {
+	return min(len(one), len(other)) >= steps && (steps == 0 || reflect.DeepEqual(one[:steps], other[:steps]))
+}
+
+// Stream returns an independent random source for one purpose. Adding a fault to a plan does not change what the other
+// faults draw. It depends on the scenario's name, so that one seed gives different times in different scenarios.
+func Stream(seed uint64, scenario, purpose string) *rand.Rand {
+	text := binary.LittleEndian.AppendUint64(nil, seeded.Salted(seed))
+	sum := sha256.Sum256(append(text, scenario+"/"+purpose...))
+	return rand.New(rand.NewPCG(binary.LittleEndian.Uint64(sum[:8]), binary.LittleEndian.Uint64(sum[8:16])))
+}
+
+// Names of the stages.
+const (
+	StageSimulated = "simulated"
+	StageLive      = "live"
+)
+
+// ReplayCommand returns the command line that repeats a run.
+func ReplayCommand(stage string, scenario Scenario, seed uint64) string {
+	command := "simulate"
+	if stage == StageLive {
+		command = "live"
+	}
+	if scenario.Command == "simulate" || scenario.Command == "live" { // a stored scenario may name one that is gone
+		command = scenario.Command
+	}
+	words := []string{"muster", command}
+	isSystemsOwn := scenario.File == "" && scenario.Load.Store != "" // the catalog has no scenario for a store
+	if !isSystemsOwn {
+		words = append(words, cmp.Or(scenario.File, scenario.Name))
+	}
+	if scenario.SharesFile && scenario.File != "" {
+		words = append(words, "--only", scenario.Name)
+	}
+	words = append(words, "--seed", strconv.FormatUint(seed, 10))
+	for _, value := range scenario.Varied.Values {
+		words = append(words, "--vary", value.String())
+	}
+	if scenario.Command == "" {
+		listed, _ := Find(scenario.Name)
+		_, isTrial := listed.Family()
+		isNamed := scenario.Varied.Sets(protocolField) || slices.Contains(scenario.Flags, "--protocol")
+		if listed.Load.Protocol != scenario.Load.Protocol && !isTrial && !isNamed {
+			words = append(words, "--protocol", string(scenario.Load.Protocol))
+		}
+		if scenario.Profiles[0] == Nacos1 && !slices.Contains(scenario.Flags, "--profile") {
+			words = append(words, "--profile", string(Nacos1))
+		}
+	}
+	words = append(words, scenario.Flags...)
+	if command == "simulate" && scenario.Load.FailoverProbe != 0 { // the flag leaves a file's own probe alone
+		words = append(words, "--failover-probe")
+	}
+	if scenario.Cluster.AsNacos {
+		words = append(words, scenario.Cluster.release().Flag())
+	}
+	for _, defect := range scenario.Cluster.Defects() {
+		words = append(words, "--defect", defect)
+	}
+	return run.CommandLine(slices.Concat(words, scenario.applicationFlags(), scenario.Known.Flags())...)
+}
+
+// Job describes one run to execute.
+type Job struct {
+	Scenario Scenario
+	Seed     uint64
+	Folder   run.Folder
+	// Omitted is what was removed from the scenario to fit it to the system under test.
+	Omitted []run.Omission
+}
+
+func (j Job) String() string {
+	return fmt.Sprintf("%s seed %d", j.Scenario.Varied.Title(j.Scenario.Name), j.Seed)
+}
+
+// Resolve resolves the job's scenario with its seed.
+func (j Job) Resolve() (Resolved, error) { return Resolve(j.Scenario, j.Seed) }

@@ -91,7 +91,7 @@ func (r Role) validate(f Fault, nodes int) error {
 	case Leader, Follower, Followers, Any, All, Others, Victims, Clients:
 		return nil
 	}
-	if r.isZone() || r.isApplication() || r.isWorkload() {
+	if r.IsZone() || r.isApplication() || r.isWorkload() {
 		return nil // see Scenario.zoneProblems, Scenario.applicationProblems and Scenario.validateTargets
 	}
 	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
@@ -117,7 +117,7 @@ func (r Role) hint(f Fault, nodes int) string {
 	nodeRange := fmt.Sprintf("the node must be 1 to %d (n1 to %s); cluster.nodes sets that", nodes, NodeName(nodes))
 	switch parts := misspeltMachine.FindStringSubmatch(string(r)); {
 	case parts != nil:
-		meant := Role(cmp.Or(strings.ToLower(parts[1]), roleNode) + ":" + parts[2])
+		meant := Role(cmp.Or(strings.ToLower(parts[1]), "node") + ":" + parts[2])
 		number := meant.number(nodePrefix)
 		isNode := 1 <= number && number <= nodes
 		if !meant.isApplication() && !isNode {
@@ -180,4 +180,18 @@ func (r Role) validateRegistrant(client string, load model.Load, at time.Duratio
 		return fmt.Errorf("role %q at %v: the step must come after the clients start, at %v", r, at, load.WarmUp)
 	}
 	return nil
+}
+
+// Responsible returns the index of the member that Nacos's hash picks for a tag, among members sorted by address as
+// text. The tag is an instance's "ip:port", or in nacos1 a service's "group@@name".
+func Responsible(tag string, members int) int {
+	var hash int32
+	for _, character := range tag {
+		hash = 31*hash + character
+	}
+	positive := hash % (1<<31 - 1)
+	if positive < 0 {
+		positive = -positive
+	}
+	return int(positive) % members
 }

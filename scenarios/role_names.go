@@ -14,7 +14,7 @@ import (
 var (
 	// numberedMachine matches the name of a node or an application.
 	numberedMachine = regexp.MustCompile(`^(n|provider|consumer)(0|[1-9][0-9]*)$`)
-	// clientMachine matches the name of one of several machines of Clients; see Deployment.Workloads.
+	// clientMachine matches the name of one of several machines of Clients; see Cluster.Workloads.
 	clientMachine = regexp.MustCompile(`^` + workloadName + `(-n?[0-9]+)+$`)
 	// misspeltMachine matches other spellings of a numberedMachine, such as "2", "Node-2" and "n2 (leader)".
 	misspeltMachine = regexp.MustCompile(`(?i)^(?:n|node|(provider|consumer))?[-_: ]*n?0*([1-9][0-9]*)(?: \(.*\))?$`)
@@ -29,7 +29,7 @@ var (
 func (p Plan) replaceMachineNames() {
 	replace := func(roles []Role) {
 		for i, role := range roles {
-			roles[i] = roleOf(string(role))
+			roles[i] = RoleOf(string(role))
 		}
 	}
 	for _, step := range p {
@@ -40,8 +40,8 @@ func (p Plan) replaceMachineNames() {
 	}
 }
 
-// roleOf returns the role that names a machine. It leaves any other text as it is.
-func roleOf(machine string) Role {
+// RoleOf returns the role that names a machine. It leaves any other text as it is.
+func RoleOf(machine string) Role {
 	switch parts := numberedMachine.FindStringSubmatch(machine); {
 	case parts == nil:
 		return Role(machine)
@@ -52,22 +52,15 @@ func roleOf(machine string) Role {
 	}
 }
 
-func rolesOf(machines []string) (roles []Role) {
-	for _, machine := range machines {
-		roles = append(roles, roleOf(machine))
-	}
-	return roles
-}
-
 // isWorkload reports whether a role names all machines of muster's clients, or one of them.
 func (r Role) isWorkload() bool { return r == Clients || clientMachine.MatchString(string(r)) }
 
 // namesWorkload reports whether the fault is aimed at a machine of muster's clients.
-func (f Fault) namesWorkload() bool { return slices.ContainsFunc(f.roles(), Role.isWorkload) }
+func (f Fault) namesWorkload() bool { return slices.ContainsFunc(f.Roles(), Role.isWorkload) }
 
 // validateTargets checks the roles of a fault against the names of the scenario's zones and client machines.
 func (s Scenario) validateTargets(f Fault) error {
-	for _, role := range f.roles() {
+	for _, role := range f.Roles() {
 		isNamed := func(zone ClusterZone) bool { return zone.Name == strings.TrimPrefix(string(role), "zone ") }
 		if i := slices.IndexFunc(s.Cluster.Zones, isNamed); i >= 0 && role.validate(f, MaxNodes) != nil {
 			return fmt.Errorf("role %q: did you mean %s?", role, InZone(s.Cluster.Zones[i].Name))
@@ -76,7 +69,7 @@ func (s Scenario) validateTargets(f Fault) error {
 			continue
 		}
 		var machines []string
-		for _, m := range (Deployment{Cluster: s.Cluster, Load: s.Load, Faults: s.Plan.Kinds()}).Workloads() {
+		for _, m := range s.Cluster.Workloads(s.Load, s.Plan.Kinds()) {
 			machines = append(machines, m.Name)
 		}
 		if !slices.Contains(machines, string(role)) {

@@ -5,8 +5,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"muster/model/run"
 )
 
 const eastAndWest = "cluster: {zones: [{name: east, nodes: [n1]}, {name: west, nodes: [2, n3]}]}\n"
@@ -31,21 +29,6 @@ func TestFilesAcceptTheNamesInReports(t *testing.T) {
 	s, err = s.Edited(map[string]string{"plan[0].fault.on[0]": "n2"})
 	require.NoError(t, err)
 	assert.Equal(t, []Role{Node(2)}, s.Plan[0].Fault.On)
-}
-
-func TestFaultsOnOneClientMachine(t *testing.T) {
-	s := filled(t, eastAndWest+planOf("15s partition, sides: [[zone:east, clients-n2], [n2, n3]]"))
-	c := newRoster([]string{"n1", "n2", "n3"}, seeding{})
-	inEast := run.Machine{Name: "n1", Role: roleNode, Zone: "east"}
-	c.machines(append(Deployment{Cluster: s.Cluster}.Workloads(), inEast))
-	injection, _, err := c.resolve(1, s.Plan[0].Fault)
-	require.NoError(t, err)
-	assert.Equal(t, [][]string{{"n1", "clients-n2", "clients-n1"}, {"n2", "n3", "clients-n3"}}, injection.Sides)
-
-	c.injected(Injection{Number: 2, Kind: run.KindPause, Machines: []string{"clients-n2"}})
-	injection, _, err = c.resolve(3, Resume(Clients))
-	require.NoError(t, err)
-	assert.Equal(t, []string{"clients-n2"}, injection.Machines)
 }
 
 func TestWrongNamesGetAHint(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -34,7 +35,7 @@ func runOnce(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace
 	folder := run.Folder(filepath.Join(t.TempDir(), "run"))
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	defer func() { require.NoError(t, stage.Close()) }()
-	result, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, seed), folder)
+	result, err := execution.Drive(t.Context(), stage, resolved(t, scenario, seed), folder)
 	require.NoErrorf(t, err, "%s with seed %d", scenario.Name, seed)
 	return result, folder
 }

@@ -508,3 +508,12 @@ func each(err error) []error {
 	}
 	return []error{err}
 }
+
+func appendNew[T comparable](to []T, more ...T) []T {
+	for _, text := range more {
+		if !slices.Contains(to, text) {
+			to = append(to, text)
+		}
+	}
+	return to
+}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
@@ -106,11 +107,10 @@ func TestScenariosAreData(t *testing.T) {
 }
 
 func TestStreamsDoNotTouchEachOther(t *testing.T) {
-	one := seeding{1, "calm"}
-	require.Equal(t, one.stream("a").Uint64(), one.stream("a").Uint64())
-	require.NotEqual(t, one.stream("a").Uint64(), one.stream("b").Uint64())
-	require.NotEqual(t, one.stream("a").Uint64(), seeding{2, "calm"}.stream("a").Uint64())
-	require.NotEqual(t, one.stream("a").Uint64(), seeding{1, "split"}.stream("a").Uint64())
+	require.Equal(t, Stream(1, "calm", "a").Uint64(), Stream(1, "calm", "a").Uint64())
+	require.NotEqual(t, Stream(1, "calm", "a").Uint64(), Stream(1, "calm", "b").Uint64())
+	require.NotEqual(t, Stream(1, "calm", "a").Uint64(), Stream(2, "calm", "a").Uint64())
+	require.NotEqual(t, Stream(1, "calm", "a").Uint64(), Stream(1, "split", "a").Uint64())
 }
 
 // An empty outcome lets any verdict pass, so in a file it is more likely a mistake.
@@ -120,4 +120,43 @@ func TestAFileCannotExpectAnEmptyOutcome(t *testing.T) {
 	require.NoError(t, s.Validate())
 	s.File = "mine.json"
 	require.ErrorContains(t, s.Validate(), `invalid outcome ""`)
+}
+
+// small returns a scenario that is right as it stands.
+func small(plan ...Step) Scenario {
+	return Scenario{
+		Name: "small", Claim: "Nothing much happens.", Source: "tests", Profiles: []Profile{Nacos1}, Cluster: Nodes(3),
+		Load: model.Load{
+			EphemeralClients: 1, EphemeralServices: 1, OperationsPerSecond: 1, Timeout: time.Second,
+			BeatInterval: 5 * time.Second,
+			Stop:         5 * time.Second,
+		},
+		Plan: plan, Lasts: 10 * time.Second, Expect: Expect{verdict.Converged: verdict.Holds},
+	}
+}
+
+func TestRestoreNeedsABackup(t *testing.T) {
+	s := small()
+	s.Plan = Plan{At(time.Second, RestoreDisk(Node(1)))}
+	require.ErrorContains(t, s.Validate(), "step 1: restore-disk needs an earlier step of kind back-up-disk")
+}
+
+func TestValuesThatNoRunCanMeetAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		planOf("9s lose-answer, on: n1, call: send to port 99999"):          "between 1 and 65535, got 99999",
+		planOf("9s fail-send, on: n1, call: send from port 0 (POST)"):       "between 1 and 65535, got 0",
+		planOf(`9s kill, on: "responsible-for:10.1.0.1:99999"`):             "a port between 1 and 65535",
+		"lasts: 30s\nload: {warm_up: 30s}":                                  "no client starts",
+		"load: {warm_up: 20s, stop: 10s}":                                   "the clients stop before they start",
+		"lasts: 30s\nload: {observe_interval: 1m}":                          "observe_interval is 1m0s, but lasts is",
+		"lasts: 30s\nload: {silences: [{client: 1, from: 40s}]}":            "never falls silent",
+		"lasts: 30s\nload: {servers: 2, outages: [{server: 1, from: 30s}]}": "the server never fails",
+	} {
+		_, err := decodeFile("own.yaml", []byte(text))
+		assert.ErrorContains(t, err, want, text)
+	}
+	stored, err := small(At(time.Second, LoseAnswer(Node(1), "send to port 99999"))).JSON()
+	require.NoError(t, err)
+	_, err = Parse(stored)
+	assert.NoError(t, err, "a stored run must still open")
 }

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"muster/model"
@@ -13,10 +14,19 @@ import (
 // machine's ports, descriptors and memory.
 const clientsPerMachine = 2000
 
-// spreadOver returns the machines for a load's clients, given one machine for each place. The first places, up to the
-// number of members, share the clients. Further machines of a place are named after it: clients-2, clients-3, ….
-func spreadOver(places []run.Machine, members int, load model.Load) (machines []run.Machine) {
-	room := clientsPerMachine * max(min(len(places), members), 1)
+// Workloads returns the machines that the clients run on, without addresses: one for all, or one beside each node if a
+// zone may be cut off. A large load gets several in each of these places: clients, clients-2, clients-3, …. The spares'
+// places have no share of the clients.
+func (c Cluster) Workloads(load model.Load, faults []run.Kind) (machines []run.Machine) {
+	places := []run.Machine{{Name: workloadName, Role: "workload"}}
+	if len(c.Zones) > 0 || slices.ContainsFunc(faults, func(kind run.Kind) bool { return kind.Needs(run.NeedsZones) }) {
+		places = nil
+		for number := 1; number <= c.Nodes+c.Spares; number++ {
+			node := NodeName(number)
+			places = append(places, run.Machine{Name: workloadName + "-" + node, Role: "workload", Beside: node})
+		}
+	}
+	room := clientsPerMachine * max(min(len(places), c.Nodes), 1)
 	parts := (size.Clients(load) + room - 1) / room
 	if parts <= 1 {
 		return places
@@ -109,3 +119,6 @@ func (s Scenario) retrying() (total time.Duration) {
 	}
 	return total
 }
+
+// workloadName is the name of the clients' machine, or its prefix if there are several.
+const workloadName = "clients"

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"slices"
 	"time"
 )
 
@@ -11,8 +10,8 @@ import (
 // usualStartWithin lets the difference of two starts take any value in the period of the nodes' tasks, shortPeriod.
 const usualStartWithin = 3 * time.Second
 
-// forming is the time that a cluster gets from the start of its last node to its first clients or faults.
-const forming = warmUp - usualStartWithin
+// Forming is the time that a cluster gets from the start of its last node to its first clients or faults.
+const Forming = warmUp - usualStartWithin
 
 // defaultStartWithin returns as much of usualStartWithin as leaves the cluster time to form before anything happens.
 func (s Scenario) defaultStartWithin() time.Duration {
@@ -28,24 +27,5 @@ func (s Scenario) defaultStartWithin() time.Duration {
 			busyFrom = min(busyFrom, action.At)
 		}
 	}
-	return min(max(busyFrom-forming-s.travel(), 0), usualStartWithin)
-}
-
-// StartDelays returns when each member first starts, as the seed chooses within Cluster.StartWithin. The earliest one
-// starts at once.
-func (d Deployment) StartDelays() []time.Duration {
-	delays := make([]time.Duration, d.Cluster.Nodes)
-	within := min(d.Cluster.StartWithin, d.Load.WarmUp-forming)
-	if within <= 0 {
-		return delays
-	}
-	random := seeding{seed: d.Seed}.stream("starts") // without the name, because scenarios share their start
-	for i := range delays {
-		delays[i] = time.Duration(random.Int64N(int64(within))).Truncate(time.Millisecond)
-	}
-	earliest := slices.Min(delays)
-	for i := range delays {
-		delays[i] -= earliest
-	}
-	return delays
+	return min(max(busyFrom-Forming-s.travel(), 0), usualStartWithin)
 }

@@ -125,20 +125,20 @@ func (s Scenario) disruptionsOf(f Fault) (all run.Disruptions) {
 			all |= d
 		}
 	}
-	hitsNode := hasNode(f.roles())
+	hitsNode := hasNode(f.Roles())
 	switch {
 	case kind.Stops() || kind.MayCauseExit():
 		closes := kind.Has(run.Kills|run.Terminates) || kind.MayCauseExit()
 		addIf(hitsNode && !f.Kind.Has(run.Pauses), run.NodeEnds)
 		addIf(hitsNode && f.Kind.Has(run.Pauses), run.NodePauses)
 		addIf(hitsNode && !closes, run.NodeFallsSilent)
-		addIf(hasClient(f.roles()) && kind.Stops(), run.ClientsCut)
+		addIf(hasClient(f.Roles()) && kind.Stops(), run.ClientsCut)
 	case kind.Has(run.RetiresNodes):
 		all = run.NodeEnds
 	case kind.Has(run.UnlistsNodes | run.FalsifiesMembers):
 		all = run.NodesCut
 	case f.Kind.Has(run.ResetsConnections):
-		addIf(hasClient(f.roles()), run.ClientsReset)
+		addIf(hasClient(f.Roles()), run.ClientsReset)
 	case kind.Has(run.SeversLinks):
 		// No timer waits for datagrams or for Raft's messages alone.
 		isPartial := f.UDP || f.Port == run.RaftPort
@@ -169,14 +169,14 @@ func (f Fault) separatesNodes() bool {
 // separatesClients reports whether a fault of links affects one between a client and a node.
 func (f Fault) separatesClients() bool {
 	hitsAllLinks := f.Kind.Fault().Names == run.NamesLinks && len(f.Sides) == 0
-	return hitsAllLinks || f.Kind.Fault().Split == run.SplitZone || hasClient(f.roles())
+	return hitsAllLinks || f.Kind.Fault().Split == run.SplitZone || hasClient(f.Roles())
 }
 
 func hasNode(roles []Role) bool {
-	return slices.ContainsFunc(roles, func(r Role) bool { return !r.isClient() })
+	return slices.ContainsFunc(roles, func(r Role) bool { return !r.IsClient() })
 }
 
 // hasClient reports whether some roles may name a machine of clients. A zone has its own.
 func hasClient(roles []Role) bool {
-	return slices.ContainsFunc(roles, func(r Role) bool { return r.isClient() || r.isZone() })
+	return slices.ContainsFunc(roles, func(r Role) bool { return r.IsClient() || r.IsZone() })
 }

@@ -38,15 +38,15 @@ const zonePrefix = "zone:"
 // InZone returns the role of the nodes of a ClusterZone. On a side of a fault it includes the zone's clients.
 func InZone(name string) Role { return Role(zonePrefix + name) }
 
-func (r Role) isZone() bool { return strings.HasPrefix(string(r), zonePrefix) }
+func (r Role) IsZone() bool { return strings.HasPrefix(string(r), zonePrefix) }
 
 // NamesZone reports whether a fault of the plan has a role from InZone.
 func (p Plan) NamesZone() bool {
-	return slices.ContainsFunc(p, func(step Step) bool { return slices.ContainsFunc(step.Fault.roles(), Role.isZone) })
+	return slices.ContainsFunc(p, func(step Step) bool { return slices.ContainsFunc(step.Fault.Roles(), Role.IsZone) })
 }
 
-// zoneOf returns the name of the zone that a machine is in, or "".
-func (c Cluster) zoneOf(m run.Machine) string {
+// ZoneOf returns the name of the zone that a machine is in, or "".
+func (c Cluster) ZoneOf(m run.Machine) string {
 	node := cmp.Or(m.Beside, m.Name)
 	for _, zone := range c.Zones {
 		if slices.ContainsFunc(zone.Nodes, func(number int) bool { return NodeName(number) == node }) {
@@ -56,8 +56,8 @@ func (c Cluster) zoneOf(m run.Machine) string {
 	return ""
 }
 
-// delay returns the delay from one zone to another.
-func (c Cluster) delay(from, to string) time.Duration {
+// Delay returns the delay from one zone to another.
+func (c Cluster) Delay(from, to string) time.Duration {
 	if from == to {
 		return 0
 	}
@@ -73,39 +73,14 @@ func (c Cluster) delay(from, to string) time.Duration {
 func (c Cluster) longestDelay() (longest time.Duration) {
 	for _, from := range c.Zones {
 		for _, to := range c.Zones {
-			longest = max(longest, c.delay(from.Name, to.Name))
+			longest = max(longest, c.Delay(from.Name, to.Name))
 		}
 	}
 	return longest + c.UnevenLinks
 }
 
-// Distance is the delay of a link without any fault.
-type Distance struct {
-	Link
-	Delay time.Duration
-}
-
-// Distances returns the links between machines that have a delay without any fault.
-func (d Deployment) Distances(machines []run.Machine) (all []Distance) {
-	c := d.Cluster
-	uneven := d.unevenDelays()
-	zones := make([]string, len(machines))
-	for i, m := range machines {
-		zones[i] = c.zoneOf(m)
-	}
-	for i, from := range machines {
-		for j, to := range machines {
-			link := Link{from.Name, to.Name}
-			if delay := c.delay(zones[i], zones[j]) + uneven[link]; delay > 0 {
-				all = append(all, Distance{link, delay})
-			}
-		}
-	}
-	return all
-}
-
-// loadWithZones returns the load with an element of Zones for each of the cluster's zones, with its members.
-func (s Scenario) loadWithZones() model.Load {
+// LoadWithZones returns the load with an element of Zones for each of the cluster's zones, with its members.
+func (s Scenario) LoadWithZones() model.Load {
 	l := s.Load
 	l.Zones = nil
 	if len(s.Cluster.Zones) == 0 && s.HasObjectives() && slices.Contains(s.Plan.needs(), run.NeedsZones) {
@@ -259,7 +234,7 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 			complain(field, "the numbers of clients must be 0 or more")
 		}
 	}
-	for _, zone := range s.loadWithZones().Zones {
+	for _, zone := range s.LoadWithZones().Zones {
 		if len(zone.Nodes) == 0 && zone.Clients != (model.ZoneClients{}) {
 			complain("load.zones", "the zone %s has only spares, so no client can begin there", zone.Name)
 		}
@@ -269,9 +244,9 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 	}
 	for i, step := range s.Plan {
 		field := fmt.Sprintf("plan[%d].fault", i)
-		for _, role := range step.Fault.roles() {
+		for _, role := range step.Fault.Roles() {
 			switch kind := step.Fault.Kind.Fault(); {
-			case !role.isZone():
+			case !role.IsZone():
 			case kind.Names == run.NamesOne || kind.Kind == run.KindReplaceNode:
 				complain(field, "step %d: %s cannot have the role %s; name single nodes", i+1, kind.Kind, role)
 			default:

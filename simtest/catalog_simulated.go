@@ -17,6 +17,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	executor "muster/internal/runner/execution"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
@@ -157,7 +158,7 @@ func (suite *simulatedSuite) judge(t *testing.T, job scenarios.Job, a *attempt) 
 	job.Folder = runs.Place(job, scenarios.StageSimulated)
 	meter := progress.NewMeter(0, 1) // a family takes minutes
 	stop := meter.Report(t.Output())
-	ctx := scenarios.WithProgress(t.Context(), meter.Advanced)
+	ctx := executor.WithProgress(t.Context(), meter.Advanced)
 	result := runner.Runner{System: suite.registry, Jobs: parallel()}.One(ctx, job)
 	stop()
 	if result.Err != nil {

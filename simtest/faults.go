@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	executor "muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/cases"
 	"muster/model/run"
@@ -142,9 +143,9 @@ func (w *World) crashAtCall(fault scenarios.Fault) error {
 	latest := w.Now() + cmp.Or(fault.Delay, awaitsWrite)
 	w.until("call "+m.Name(), latest, func() bool { return m.Status() != sim.Running })
 	m.Calls().Cancel(id)
-	evidence, crash := scenarios.Evidence{Text: "there was no " + fault.Call}, m.Crash
+	evidence, crash := executor.Evidence{Text: "there was no " + fault.Call}, m.Crash
 	if hit, found := m.Calls().Hit(id); found {
-		evidence = scenarios.Evidence{HadEffect: true, Text: "hit the " + hit.Site.String()}
+		evidence = executor.Evidence{HadEffect: true, Text: "hit the " + hit.Site.String()}
 		crash = func() error { return nil }
 	}
 	if err := w.inject(fault, "", crash); err != nil {
@@ -239,12 +240,12 @@ type stage struct {
 	instead func() error
 	err     error
 	// evidence holds, by number, that of the faults that the simulated stage does not know.
-	evidence map[int]scenarios.Evidence
+	evidence map[int]executor.Evidence
 	// single holds the numbers of the faults that delay one goroutine.
 	single map[int]bool
 }
 
-func (s *stage) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (s *stage) Inject(ctx context.Context, injection executor.Injection) (time.Duration, error) {
 	targets := slices.DeleteFunc(slices.Clone(s.world.machines), func(m *Machine) bool {
 		return injection.Kind.Family() != run.MachineFamily || !slices.Contains(injection.Machines, m.Name())
 	})
@@ -267,7 +268,7 @@ func (s *stage) Inject(ctx context.Context, injection scenarios.Injection) (time
 	return s.Now(), s.err
 }
 
-func (s *stage) Evidence(number int) scenarios.Evidence {
+func (s *stage) Evidence(number int) executor.Evidence {
 	if own, ok := s.evidence[number]; ok {
 		return own
 	}

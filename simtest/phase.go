@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	executor "muster/internal/runner/execution"
 	"muster/internal/search/cases"
 	"muster/model/run"
 	"muster/scenarios"
@@ -133,7 +134,7 @@ func (w *World) injectOwn(f cases.Fault, running *sync.WaitGroup) error {
 	text := fmt.Sprintf("inject %s on %s", f.Kind, strings.Join(machines, ", "))
 	w.note(text)
 	number := w.injector.Note(run.Injection{At: w.Now(), Until: w.Now(), Kind: f.Kind, Text: text, Machines: machines})
-	w.stage.evidence[number] = scenarios.Evidence{Text: "its function has not returned"}
+	w.stage.evidence[number] = executor.Evidence{Text: "its function has not returned"}
 	inject, what := w.clusters[i].ownFault(f.Kind), fmt.Sprintf("fault %09d", number)
 	running.Add(1)
 	w.Go(func() {
@@ -141,9 +142,9 @@ func (w *World) injectOwn(f cases.Fault, running *sync.WaitGroup) error {
 		if w.scheduler.wait(turn{what: what}) != nil {
 			return
 		}
-		evidence := scenarios.Evidence{HadEffect: true, Text: "its function has succeeded"}
+		evidence := executor.Evidence{HadEffect: true, Text: "its function has succeeded"}
 		if err := inject(); err != nil {
-			evidence = scenarios.Evidence{Text: err.Error()}
+			evidence = executor.Evidence{Text: err.Error()}
 		}
 		if w.scheduler.wait(turn{what: what}) == nil {
 			w.stage.evidence[number] = evidence

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"muster/internal/runner/assertions"
+	executor "muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/trace"
 	"muster/simtest/simtestcore"
@@ -79,7 +79,7 @@ func (w *World) changed(r trace.Record) {
 		At: r.At, Until: r.At, Kind: "sim", Text: "use Sim: " + text, Machines: strings.Fields(
 			r.Machine + " " + r.Peer),
 	})
-	w.stage.evidence[number] = scenarios.Evidence{HadEffect: true,
+	w.stage.evidence[number] = executor.Evidence{HadEffect: true,
 		Text: "assumed; only World.Inject measures the effect"}
 }
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	executor "muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/seeded"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/trace"
@@ -43,7 +43,7 @@ type World struct {
 	clients  map[string]*Client
 	loads    []*clientGroup
 	watchers []*watcher
-	injector *scenarios.Injector
+	injector *executor.Injector
 	stage    *stage
 	// preempting is set once Preempt was called.
 	preempting bool
@@ -78,9 +78,9 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 		world.SetCapture(e.response.Capture)
 	}
 	w.stage = &stage{
-		Stage: simulated.On(world), world: w, evidence: map[int]scenarios.Evidence{}, single: map[int]bool{},
+		Stage: simulated.On(world), world: w, evidence: map[int]executor.Evidence{}, single: map[int]bool{},
 	}
-	w.injector = scenarios.NewInjector(w.stage, a.seed)
+	w.injector = executor.NewInjector(w.stage, a.seed)
 	e.experiment.Begin(world)
 	w.scheduler = newScheduler(world, t, e, w.sampleClocks)
 	t.Cleanup(w.close)

@@ -11,6 +11,7 @@ import (
 	"muster/checker"
 	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
@@ -21,7 +22,7 @@ import (
 func wholeRun(t *testing.T) (run.Folder, run.Run) {
 	t.Helper()
 	folder := run.Folder(filepath.Join(t.TempDir(), "calm-seed1"))
-	made, err := scenarios.Drive(t.Context(), &runnertest.Stage{Hash: "aa"},
+	made, err := execution.Drive(t.Context(), &runnertest.Stage{Hash: "aa"},
 		runnertest.Resolved(t, runnertest.Brief(), 1), folder)
 	require.NoError(t, err)
 	return folder, made

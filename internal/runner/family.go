@@ -13,6 +13,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -115,7 +116,7 @@ func (t *tallier) try(ctx context.Context, e expansion, j scenarios.Job, trials 
 			members = append(members, o)
 		}
 		if t.done += o.Scenario.Lasts; !isSurvey {
-			scenarios.ReportProgress(ctx, j, t.done, t.all)
+			execution.ReportProgress(ctx, j, t.done, t.all)
 		}
 	}
 	t.Stopped = t.done < t.all
@@ -195,7 +196,7 @@ func (e expansion) keep(
 			e.Done(ctx, result)
 		}
 	}
-	return worst.one(scenarios.WithProgress(ctx, nil), e.job(first, j.Folder))
+	return worst.one(execution.WithProgress(ctx, nil), e.job(first, j.Folder))
 }
 
 func (e expansion) job(o outcome, folder run.Folder) scenarios.Job {

@@ -11,6 +11,7 @@ import (
 	"muster/checker"
 	"muster/checker/exit"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -105,13 +106,13 @@ func Evaluate(ctx context.Context, j scenarios.Job, ended error) (Result, checke
 
 // Conclude is like Execution.Finish followed by Evaluate, but the execution need not have a folder. The result has no
 // Job.
-func Conclude(ctx context.Context, execution *scenarios.Execution) (Result, checker.Input) {
-	made, ended := execution.Finish(ctx)
+func Conclude(ctx context.Context, running *execution.Execution) (Result, checker.Input) {
+	made, ended := running.Finish(ctx)
 	result, judgeable := resultOf(ctx, scenarios.Job{}, made, ended)
 	if !judgeable {
 		return result, checker.Input{}
 	}
-	return evaluate(ctx, result, execution.Input)
+	return evaluate(ctx, result, running.Input)
 }
 
 type expectations = map[verdict.Property]verdict.Outcome

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
@@ -25,14 +26,14 @@ func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
 	}
 	results := func(folder, forkFolder run.Folder) string {
 		stage := runnertest.Own(t).NewStage(simulated.Options{})
-		parent, err := scenarios.Begin(t.Context(), stage, runnertest.Resolved(t, scenario, 1), folder)
+		parent, err := execution.Begin(t.Context(), stage, runnertest.Resolved(t, scenario, 1), folder)
 		require.NoError(t, err)
 		require.NoError(t, parent.To(t.Context(), 4*time.Second))
 		parent.KnownAs("parent")
 		fork, err := parent.Fork(runnertest.Resolved(t, scenario, 2), forkFolder)
 		require.NoError(t, err)
 		var all []any
-		for _, e := range []*scenarios.Execution{fork, parent} {
+		for _, e := range []*execution.Execution{fork, parent} {
 			result, in := Conclude(t.Context(), e)
 			require.NoError(t, result.Err)
 			logs, err := e.Logs("n1")
@@ -48,13 +49,13 @@ func TestRunInMemoryEqualsRunInFolder(t *testing.T) {
 		return string(text)
 	}
 	require.Equal(t, results(run.Folder(t.TempDir()), run.Folder(t.TempDir())),
-		results(scenarios.NoFolder, scenarios.NoFolder))
+		results(execution.NoFolder, execution.NoFolder))
 }
 
 func TestRunInMemoryRefusesWhatNeedsFiles(t *testing.T) {
 	stage := runnertest.Own(t).NewStage(simulated.Options{})
 	defer stage.Close()
-	e, err := scenarios.Begin(t.Context(), stage, runnertest.Resolved(t, runnertest.Brief(), 1), scenarios.NoFolder)
+	e, err := execution.Begin(t.Context(), stage, runnertest.Resolved(t, runnertest.Brief(), 1), execution.NoFolder)
 	require.NoError(t, err)
 	require.ErrorContains(t, e.Keep(io.Discard), "has no checkpoints")
 	_, err = e.Fork(runnertest.Resolved(t, runnertest.Brief(), 1), run.Folder(t.TempDir()))

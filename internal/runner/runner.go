@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"muster/checker"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
@@ -88,7 +89,7 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	results := make([]Result, len(jobs))
-	runGroup := func(group scenarios.Group) {
+	runGroup := func(group execution.Group) {
 		if ctx.Err() != nil {
 			return
 		}
@@ -99,7 +100,7 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 			}
 		})
 	}
-	var plain, families []scenarios.Group
+	var plain, families []execution.Group
 	for _, group := range r.Groups(jobs) {
 		if _, isFamily := jobs[group[0]].Scenario.Family(); isFamily {
 			families = append(families, group)
@@ -113,22 +114,22 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 }
 
 // Groups joins the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
-func (r Runner) Groups(jobs []scenarios.Job) []scenarios.Group {
+func (r Runner) Groups(jobs []scenarios.Job) []execution.Group {
 	largest := 1
 	workers := max(r.Jobs, 1)
 	if r.Share && !r.Checkpoints {
 		largest = (len(jobs) + workers - 1) / workers
 	}
-	return scenarios.Groups(jobs, largest)
+	return execution.Groups(jobs, largest)
 }
 
 // Group runs the jobs of one group on this goroutine, and calls done with the index and result of each.
-func (r Runner) Group(ctx context.Context, jobs []scenarios.Job, f scenarios.Group, done func(int, Result)) {
+func (r Runner) Group(ctx context.Context, jobs []scenarios.Job, f execution.Group, done func(int, Result)) {
 	if len(f) == 1 {
 		done(f[0], r.One(ctx, jobs[f[0]]))
 		return
 	}
-	var ready scenarios.Group
+	var ready execution.Group
 	earlier := map[int]runfiles.Earlier{}
 	for _, i := range f {
 		var err error
@@ -141,8 +142,8 @@ func (r Runner) Group(ctx context.Context, jobs []scenarios.Job, f scenarios.Gro
 	if len(ready) == 0 {
 		return
 	}
-	newStage := func() scenarios.Stage { return r.System.NewStage(r.Options) }
-	scenarios.Together(ctx, newStage, jobs, ready, func(i int, err error) {
+	newStage := func() execution.Stage { return r.System.NewStage(r.Options) }
+	execution.Together(ctx, newStage, jobs, ready, func(i int, err error) {
 		done(i, replace(earlier[i], r.conclude(ctx, jobs[i], err)))
 		delete(earlier, i)
 	})
@@ -191,30 +192,30 @@ func (r Runner) conclude(ctx context.Context, j scenarios.Job, err error) Result
 
 // drive runs a job to its end.
 func (r Runner) drive(ctx context.Context, j scenarios.Job) error {
-	execution, err := r.begin(ctx, j)
+	running, err := r.begin(ctx, j)
 	if err != nil {
 		return notStarted{err}
 	}
 	var unsaved error
 	if r.Checkpoints {
-		unsaved = simulated.LeaveCheckpoints(ctx, execution, j.Scenario.Lasts, j.Folder)
+		unsaved = simulated.LeaveCheckpoints(ctx, running, j.Scenario.Lasts, j.Folder)
 	}
-	_, err = execution.Finish(ctx)
+	_, err = running.Finish(ctx)
 	return cmp.Or(err, unsaved) // if the run has ended early, Finish reports the cause
 }
 
 // begin starts a job's run on a new stage, or forks it from the parent.
-func (r Runner) begin(ctx context.Context, j scenarios.Job) (*scenarios.Execution, error) {
+func (r Runner) begin(ctx context.Context, j scenarios.Job) (*execution.Execution, error) {
 	if r.Parent == nil {
-		return j.Begin(ctx, r.System.NewStage(r.Options))
+		return execution.BeginJob(ctx, r.System.NewStage(r.Options), j)
 	}
 	r.Parent.mutex.Lock()
 	defer r.Parent.mutex.Unlock()
-	return j.Fork(r.Parent.Execution)
+	return r.Parent.Execution.ForkJob(j)
 }
 
 // Parent is a paused run that several workers fork.
 type Parent struct {
-	Execution *scenarios.Execution
+	Execution *execution.Execution
 	mutex     sync.Mutex
 }

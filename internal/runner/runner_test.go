@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
@@ -40,10 +41,10 @@ func relatives(t *testing.T) []scenarios.Job {
 
 func TestGroups(t *testing.T) {
 	jobs := relatives(t)
-	require.Equal(t, []scenarios.Group{{1, 2, 0}, {3}, {4}}, Runner{Jobs: 1, Share: true}.Groups(jobs))
-	require.Equal(t, []scenarios.Group{{1, 0}, {2}, {3}, {4}}, Runner{Jobs: 3, Share: true}.Groups(jobs),
+	require.Equal(t, []execution.Group{{1, 2, 0}, {3}, {4}}, Runner{Jobs: 1, Share: true}.Groups(jobs))
+	require.Equal(t, []execution.Group{{1, 0}, {2}, {3}, {4}}, Runner{Jobs: 3, Share: true}.Groups(jobs),
 		"no worker is left idle")
-	require.Equal(t, []scenarios.Group{{0}, {1}, {2}, {3}, {4}}, Runner{Jobs: 1}.Groups(jobs))
+	require.Equal(t, []execution.Group{{0}, {1}, {2}, {3}, {4}}, Runner{Jobs: 1}.Groups(jobs))
 }
 
 func TestSharingDoesNotChangeResults(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
 	"muster/model/pool"
@@ -147,7 +148,7 @@ func (e expansion) branches(members []outcome) (all []trial) {
 // true. The caller must take all outcomes, because each holds a stage until then.
 func (e expansion) run(ctx context.Context, trials []trial, isEnough func() bool) iter.Seq[outcome] {
 	// The family reports the progress of all its trials together.
-	ctx = scenarios.WithProgress(ctx, nil)
+	ctx = execution.WithProgress(ctx, nil)
 	starts := func(yield func(started) bool) {
 		trunk := trunk{expansion: e}
 		defer trunk.close()
@@ -170,62 +171,62 @@ func (e expansion) run(ctx context.Context, trials []trial, isEnough func() bool
 // started is a trial that a worker can take. A branch has been forked.
 type started struct {
 	trial
-	fork *scenarios.Execution
+	fork *execution.Execution
 	err  error
 }
 
 // finish runs a trial to its end, and judges it.
 func (e expansion) finish(ctx context.Context, s started) outcome {
-	execution, err := s.fork, s.err
+	running, err := s.fork, s.err
 	surveys := !s.isBranch && e.family.Branches != nil
 	if !s.isBranch {
-		execution, err = e.begin(ctx, s.Scenario, surveys)
+		running, err = e.begin(ctx, s.Scenario, surveys)
 	}
 	if err != nil {
 		return outcome{trial: s.trial, Result: Result{Err: err}}
 	}
 	o := outcome{trial: s.trial}
-	o.Result, _ = Conclude(ctx, execution)
+	o.Result, _ = Conclude(ctx, running)
 	if surveys {
-		o.sites = execution.Stage().(*simulated.Stage).Sites(s.Scenario.Cluster.Nodes + s.Scenario.Cluster.Spares)
+		o.sites = running.Stage().(*simulated.Stage).Sites(s.Scenario.Cluster.Nodes + s.Scenario.Cluster.Spares)
 	}
 	return o
 }
 
 // begin starts a run in memory.
-func (e expansion) begin(ctx context.Context, s scenarios.Scenario, listsSites bool) (*scenarios.Execution, error) {
+func (e expansion) begin(ctx context.Context, s scenarios.Scenario, listsSites bool) (*execution.Execution, error) {
 	stage := e.System.NewStage(simulated.Options{Trace: trace.None, CallSites: listsSites})
-	return scenarios.Job{Scenario: s, Seed: e.seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
+	return execution.BeginJob(ctx, stage, scenarios.Job{Scenario: s, Seed: e.seed, Folder: execution.NoFolder})
 }
 
 // trunk is the run of the member from which branches are being forked.
 type trunk struct {
 	expansion
-	execution *scenarios.Execution
-	member    int
+	running *execution.Execution
+	member  int
 }
 
 // fork advances the run of a branch's member, and forks the branch from it.
-func (t *trunk) fork(ctx context.Context, branch trial) (_ *scenarios.Execution, err error) {
+func (t *trunk) fork(ctx context.Context, branch trial) (_ *execution.Execution, err error) {
 	member := t.members[branch.member].Scenario
-	if t.execution == nil || t.member != branch.member {
+	if t.running == nil || t.member != branch.member {
 		t.close()
 		t.member = branch.member
-		if t.execution, err = t.begin(ctx, member, false); err != nil {
+		if t.running, err = t.begin(ctx, member, false); err != nil {
 			return nil, err
 		}
 	}
-	if at := branch.Scenario.ForkTime(member); at > t.execution.Now() {
-		if err := t.execution.To(ctx, at); err != nil {
+	if at := branch.Scenario.ForkTime(member); at > t.running.Now() {
+		if err := t.running.To(ctx, at); err != nil {
 			return nil, err
 		}
 	}
-	return scenarios.Job{Scenario: branch.Scenario, Seed: t.seed, Folder: scenarios.NoFolder}.Fork(t.execution)
+	return t.running.ForkJob(scenarios.Job{Scenario: branch.Scenario, Seed: t.seed, Folder: execution.NoFolder})
 }
 
 func (t *trunk) close() {
-	if t.execution != nil {
-		_ = errors.Join(t.execution.Abandon(), t.execution.Stage().Close()) // it has no result to spoil
-		t.execution = nil
+	if t.running != nil {
+		_ = errors.Join(t.running.Abandon(), t.running.Stage().Close()) // it has no result to spoil
+		t.running = nil
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/exit"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim/trace"
 )
 
@@ -46,7 +46,7 @@ func TestVerifyRunsTwice(t *testing.T) {
 	require.NoDirExists(t, string(j.Folder)+"-again", "an identical second run is not kept")
 
 	var levels []trace.Level
-	r.System.NewStage = func(options simulated.Options) scenarios.Stage {
+	r.System.NewStage = func(options simulated.Options) execution.Stage {
 		levels = append(levels, options.Trace)
 		return &runnertest.Stage{Hash: fmt.Sprint(len(levels))}
 	}

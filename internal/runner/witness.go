@@ -3,8 +3,8 @@ package runner
 import (
 	"context"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Witness sees all runs of a search, which otherwise keeps them in memory and discards them. It does not change them.
@@ -33,5 +33,5 @@ func WitnessOf(ctx context.Context) Witness {
 
 type noWitness struct{}
 
-func (noWitness) Folder() run.Folder              { return scenarios.NoFolder }
+func (noWitness) Folder() run.Folder              { return execution.NoFolder }
 func (noWitness) Judged(run.Folder, Result) error { return nil }

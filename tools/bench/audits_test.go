@@ -11,6 +11,7 @@ import (
 	"muster/checker"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/testing/slow"
@@ -36,8 +37,8 @@ func copyOfNode(t *testing.T) string {
 func judge(t *testing.T, tree string, s scenarios.Scenario) (runner.Result, checker.Input) {
 	programs, err := simulated.BuildPrograms(t.Context(), tree)
 	require.NoError(t, err)
-	running, err := scenarios.Begin(t.Context(), simulated.New(programs, simulated.Options{}),
-		runnertest.Resolved(t, s, 1), scenarios.NoFolder)
+	running, err := execution.Begin(t.Context(), simulated.New(programs, simulated.Options{}),
+		runnertest.Resolved(t, s, 1), execution.NoFolder)
 	require.NoError(t, err)
 	result, in := runner.Conclude(t.Context(), running)
 	require.NoError(t, result.Err)

@@ -17,6 +17,7 @@ import (
 	"muster/checker/verdict"
 	shrinkcmd "muster/cmd/muster/shrink"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/cases"
@@ -41,7 +42,7 @@ type subject struct {
 	shrunk bool
 	// file will hold the reduced scenario.
 	file     string
-	newStage func() scenarios.Stage
+	newStage func() execution.Stage
 	// idle holds the paused runs of each job that is free.
 	idle chan *reduce.Forks
 	code diagnose.Code
@@ -77,7 +78,7 @@ func (r Request) newSubject(ctx context.Context, f shrinkcmd.Failure, cause shri
 		}
 		built = probed.WithSteps()
 	}
-	s.newStage = func() scenarios.Stage { return simulated.New(built, simulated.Options{Trace: trace.None}) }
+	s.newStage = func() execution.Stage { return simulated.New(built, simulated.Options{Trace: trace.None}) }
 	for range cap(s.idle) {
 		s.idle <- &reduce.Forks{Seed: f.Run.Seed, NewStage: s.newStage}
 	}
@@ -126,7 +127,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	try := func(ctx context.Context, c candidate) (trial, error) {
 		forks := <-s.idle
 		defer func() { s.idle <- forks }()
-		running, err := forks.Begin(ctx, cases.Scenario(c), scenarios.NoFolder)
+		running, err := forks.Begin(ctx, cases.Scenario(c), execution.NoFolder)
 		if err != nil {
 			return trial{}, err
 		}
@@ -231,8 +232,8 @@ func (s *subject) Checks(reduced candidate) []diagnose.Check {
 		scenario.Objectives = s.failure.Scenario.Objectives
 		scenario.ZoneObjectives = s.failure.Scenario.ZoneObjectives
 		return diagnose.Check{Case: name, Run: func(ctx context.Context, seed uint64) (diagnose.Run, error) {
-			job := scenarios.Job{Scenario: scenario, Seed: seed, Folder: scenarios.NoFolder}
-			running, err := job.Begin(ctx, s.newStage())
+			job := scenarios.Job{Scenario: scenario, Seed: seed, Folder: execution.NoFolder}
+			running, err := execution.BeginJob(ctx, s.newStage(), job)
 			if err != nil {
 				return diagnose.Run{}, err
 			}
@@ -263,7 +264,7 @@ type concluded struct {
 }
 
 // conclude completes and judges a run. The first run must fail.
-func (s *subject) conclude(ctx context.Context, running *scenarios.Execution) (r concluded, _ error) {
+func (s *subject) conclude(ctx context.Context, running *execution.Execution) (r concluded, _ error) {
 	world := running.Stage().(*simulated.Stage).World()
 	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {

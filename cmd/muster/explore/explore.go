@@ -18,6 +18,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
@@ -26,7 +27,6 @@ import (
 	"muster/internal/runner/system/source"
 	"muster/internal/search/explore"
 	"muster/internal/search/sweep"
-	"muster/scenarios"
 )
 
 // Search holds the options of muster explore.
@@ -199,7 +199,7 @@ func (s Search) share(ctx context.Context, queue *sweep.Queue, on *open.System, 
 }
 
 func (s Search) untilEnough(ctx context.Context, search *explore.Search, r *report) error {
-	ctx = scenarios.WithProgress(ctx, func(string, time.Duration, time.Duration) {}) // the report shows the progress
+	ctx = execution.WithProgress(ctx, func(string, time.Duration, time.Duration) {}) // the report shows the progress
 	limited, cancel := context.WithTimeout(ctx, s.Limit)
 	defer cancel()
 	var why string

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/checker/exit"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/stage"
@@ -98,7 +99,7 @@ func (s Session) rehearse(ctx context.Context, scenario scenarios.Scenario, seed
 	if err != nil {
 		return nil, err
 	}
-	if _, err := scenarios.Drive(ctx, r, resolved, run.Folder(scratch)); err != nil {
+	if _, err := execution.Drive(ctx, r, resolved, run.Folder(scratch)); err != nil {
 		return nil, err
 	}
 	plan, err := run.Folder(scratch).ReadPlan()
@@ -123,7 +124,7 @@ func (r *rehearsal) harm() string {
 type rehearsal struct {
 	addresses []string
 	injector  *runbook.Injector
-	recorder  *scenarios.Recorder
+	recorder  *execution.Recorder
 	load      model.Load
 	kinds     []run.Kind
 	now       time.Duration
@@ -144,7 +145,7 @@ func (r *rehearsal) note(_ context.Context, c runbook.Command) error {
 	return nil
 }
 
-func (r *rehearsal) Boot(_ context.Context, d scenarios.Deployment, to *scenarios.Recorder) ([]run.Machine, error) {
+func (r *rehearsal) Boot(_ context.Context, d execution.Deployment, to *execution.Recorder) ([]run.Machine, error) {
 	r.recorder = to
 	r.load = d.Load
 	r.kinds = d.Faults
@@ -177,7 +178,7 @@ func (r *rehearsal) Advance(ctx context.Context, until time.Duration) error {
 	return ctx.Err()
 }
 
-func (r *rehearsal) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (r *rehearsal) Inject(ctx context.Context, injection execution.Injection) (time.Duration, error) {
 	r.step = injection.Number
 	if injection.Kind.Stops() {
 		r.stopped = append(r.stopped, injection.Machines...)
@@ -193,13 +194,13 @@ func (r *rehearsal) Toggle(ctx context.Context, number int, active bool) error {
 	return r.injector.Toggle(ctx, number, active)
 }
 
-func (r *rehearsal) Finish(context.Context) (scenarios.Ending, error) {
+func (r *rehearsal) Finish(context.Context) (execution.Ending, error) {
 	r.step = 0
-	return scenarios.Ending{}, r.injector.UndoAll()
+	return execution.Ending{}, r.injector.UndoAll()
 }
 
 func (r *rehearsal) Name() string                    { return scenarios.StageLive }
 func (r *rehearsal) Now() time.Duration              { return r.now }
-func (r *rehearsal) Evidence(int) scenarios.Evidence { return scenarios.Evidence{} }
+func (r *rehearsal) Evidence(int) execution.Evidence { return execution.Evidence{} }
 func (r *rehearsal) Clocks() []run.ClockSample       { return nil }
 func (r *rehearsal) Close() error                    { return nil }

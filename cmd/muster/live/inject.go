@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/target"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // commandsLog is the name of the log with the commands and their output, as if it were a machine's.
@@ -20,7 +20,7 @@ const commandsLog = "commands"
 
 // fault is a step that did harm.
 type fault struct {
-	scenarios.Injection
+	execution.Injection
 	began  time.Duration
 	undone bool
 }
@@ -28,7 +28,7 @@ type fault struct {
 // Inject runs the commands of a step. A fault begins when its commands start, and ends when the nodes serve again.
 //
 // No fault is injected into a cluster that should be healthy but is not: a rolling restart would take its majority.
-func (s *targetStage) Inject(ctx context.Context, injection scenarios.Injection) (at time.Duration, err error) {
+func (s *targetStage) Inject(ctx context.Context, injection execution.Injection) (at time.Duration, err error) {
 	due := s.Now()
 	defer func() { s.postponed += s.Now() - due }()
 	if injection.Kind.Ends() {
@@ -111,10 +111,10 @@ func (s *targetStage) execute(ctx context.Context, c runbook.Command) error {
 
 // Evidence reports what the polls saw of a fault. A command that exits with 0 may have done nothing, or have hit
 // another node, so a fault that polls can see has an effect only if they saw it.
-func (s *targetStage) Evidence(number int) scenarios.Evidence {
+func (s *targetStage) Evidence(number int) execution.Evidence {
 	f := s.faults[number]
 	if f == nil {
-		return scenarios.Evidence{Text: "not injected"}
+		return execution.Evidence{Text: "not injected"}
 	}
 	stops := f.Kind.Stops()
 	var seen []string
@@ -126,12 +126,12 @@ func (s *targetStage) Evidence(number int) scenarios.Evidence {
 	}
 	switch {
 	case stops && len(unseen) > 0, len(seen) == 0 && f.Kind == run.KindIsolate && s.showsIsolation():
-		return scenarios.Evidence{Text: fmt.Sprintf("the commands succeeded, but polls saw no change at %s; "+
+		return execution.Evidence{Text: fmt.Sprintf("the commands succeeded, but polls saw no change at %s; "+
 			"check the commands and the nodes' names", strings.Join(unseen, ", "))}
 	case len(seen) == 0:
-		return scenarios.Evidence{HadEffect: true, Text: "the commands succeeded; polls saw no change"}
+		return execution.Evidence{HadEffect: true, Text: "the commands succeeded; polls saw no change"}
 	}
-	return scenarios.Evidence{HadEffect: true, Text: "the commands succeeded; " + strings.Join(seen, "; ")}
+	return execution.Evidence{HadEffect: true, Text: "the commands succeeded; " + strings.Join(seen, "; ")}
 }
 
 // showsIsolation reports whether the status of a node changes when it is isolated. Nacos keeps naming its last leader,

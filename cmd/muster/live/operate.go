@@ -13,6 +13,7 @@ import (
 	"muster/checker/history"
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/live"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
@@ -73,7 +74,7 @@ func (s Session) operate(ctx context.Context, journal *runbook.Journal) (err err
 	secrets := secret.OfEnvironment(append(os.Environ(),
 		run.EnvPassword+"="+spec.Access.Password, "MUSTER_TOKEN="+spec.Access.Token))
 	newTarget, interrupted := on.NewStage, ctx.Done()
-	on.NewStage = func(options simulated.Options) scenarios.Stage {
+	on.NewStage = func(options simulated.Options) execution.Stage {
 		st := &targetStage{
 			Target: newTarget(options).(*live.Target), session: s, jobs: jobs, log: s.Stderr, secrets: secrets,
 			interrupted: interrupted, probes: probes, faults: map[int]*fault{},

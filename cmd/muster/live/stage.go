@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/live"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
@@ -40,7 +41,7 @@ type targetStage struct {
 	interrupted <-chan struct{}
 
 	probes    []probe
-	recorder  *scenarios.Recorder
+	recorder  *execution.Recorder
 	tracker   *tracker
 	stopPolls context.CancelFunc
 	polling   sync.WaitGroup
@@ -70,7 +71,7 @@ func (s *targetStage) say(format string, arguments ...any) {
 
 // Boot starts the clients and the polls.
 func (s *targetStage) Boot(
-	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+	ctx context.Context, deployment execution.Deployment, recorder *execution.Recorder,
 ) ([]run.Machine, error) {
 	isThisRun := func(j scenarios.Job) bool { return j.Scenario.Name == deployment.Scenario }
 	s.scenario = s.jobs[slices.IndexFunc(s.jobs, isThisRun)].Scenario
@@ -235,7 +236,7 @@ func (s *targetStage) Unplanned() []run.Injection {
 }
 
 // Finish undoes all faults, ends the clients and removes what they registered.
-func (s *targetStage) Finish(ctx context.Context) (scenarios.Ending, error) {
+func (s *targetStage) Finish(ctx context.Context) (execution.Ending, error) {
 	s.endPolls()
 	var undone error
 	if !s.watches() && s.injector.Pending() {

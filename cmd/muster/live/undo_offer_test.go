@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runbook"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // abandon leaves the journal of a fault on the cluster a:1. Its undo creates the returned file.
@@ -27,7 +27,7 @@ func abandon(t *testing.T) (undone string) {
 	require.NoError(t, err)
 	in := runbook.Injector{File: file, Journal: journal,
 		Run: func(context.Context, runbook.Command) error { return nil }}
-	require.NoError(t, in.Inject(t.Context(), scenarios.Injection{Kind: run.KindPause, Machines: []string{"n1"}}))
+	require.NoError(t, in.Inject(t.Context(), execution.Injection{Kind: run.KindPause, Machines: []string{"n1"}}))
 	require.NoError(t, journal.Close())
 	return filepath.Join(filepath.Dir(path), "undone")
 }

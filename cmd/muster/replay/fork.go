@@ -11,6 +11,7 @@ import (
 
 	"muster/cmd/muster/simulate"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
@@ -65,7 +66,7 @@ func (f Fork) Run(ctx context.Context, b simulate.Batch) error {
 // parent returns the original run, paused at the time of the fork. If its programs have changed, it adapts before.
 func (f Fork) parent(
 	ctx context.Context, before *run.Run, scratch run.Folder, log io.Writer,
-) (*scenarios.Execution, error) {
+) (*execution.Execution, error) {
 	on, err := open.Again(ctx, *before, log)
 	if err != nil {
 		return nil, err

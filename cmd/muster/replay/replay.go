@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"muster/checker/exit"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/rerun"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
@@ -137,14 +138,14 @@ func adapt(
 func Repeat(
 	ctx context.Context, on *open.System, before run.Run, options simulated.Options, folder run.Folder,
 ) error {
-	execution, err := simulated.Replay(ctx, on.Programs, before, options, folder)
+	running, err := simulated.Replay(ctx, on.Programs, before, options, folder)
 	if err != nil {
 		return err
 	}
-	if _, err = execution.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, scenarios.ErrDied) {
+	if _, err = running.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, execution.ErrDied) {
 		err = nil
 	}
-	return errors.Join(err, execution.Stage().Close())
+	return errors.Join(err, running.Stage().Close())
 }
 
 // WarnOfCheckpoints explains on log why a replay did not start at the latest checkpoint, if it did not.

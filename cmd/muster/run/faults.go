@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -175,7 +176,7 @@ func (f fault) inject(ctx context.Context, stage *simulated.Stage, number int, s
 	for _, m := range stage.World().Machines() {
 		all = append(all, m.Name())
 	}
-	resolved, err := scenarios.InjectionOn(f.kind, f.sides, all, number, seed)
+	resolved, err := execution.InjectionOn(f.kind, f.sides, all, number, seed)
 	if err != nil {
 		return err
 	}

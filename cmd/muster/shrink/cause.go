@@ -10,6 +10,7 @@ import (
 	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/reduce"
 	"muster/model/explanation"
@@ -121,7 +122,7 @@ func behaviours(needs []explanation.Need, cluster scenarios.Cluster) (all []expl
 // observe runs a scenario from its start. The verdict is zero if the run ends earlier than the failure's did.
 func (f Failure) observe(ctx context.Context, s scenarios.Scenario, seed uint64) (o observation, _ error) {
 	stage := f.System.NewStage(simulated.Options{Trace: trace.None})
-	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
+	running, err := execution.BeginJob(ctx, stage, scenarios.Job{Scenario: s, Seed: seed, Folder: execution.NoFolder})
 	if err != nil && ctx.Err() == nil && !runner.IsHostError(err) { // the nodes do not start without a setting
 		return o, nil
 	} else if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/internal/search/reduce"
@@ -25,7 +26,7 @@ type worker struct {
 
 func newWorker(on *open.System, seed uint64) (*worker, error) {
 	scratch, err := os.MkdirTemp("", "muster-shrink-")
-	newStage := func() scenarios.Stage { return on.NewStage(simulated.Options{Trace: trace.None}) }
+	newStage := func() execution.Stage { return on.NewStage(simulated.Options{Trace: trace.None}) }
 	return &worker{on: on, scratch: run.Folder(scratch), forks: reduce.Forks{Seed: seed, NewStage: newStage}}, err
 }
 

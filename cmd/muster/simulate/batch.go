@@ -17,6 +17,7 @@ import (
 	"muster/checker/verdict"
 	"muster/internal/runner"
 	"muster/internal/runner/assertions"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/source"
 	"muster/model/progress"
@@ -69,7 +70,7 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 		}
 	}
 	bar := terminal.NewBar(b.Stderr, meter)
-	ctx = scenarios.WithProgress(ctx, bar.Advanced)
+	ctx = execution.WithProgress(ctx, bar.Advanced)
 	b.Runner.Done = func(ctx context.Context, result *runner.Result) {
 		writeReport(ctx, result)
 		bar.Finished(result.Job.String(), describe(*result), result.ExitCode() == exit.OK)

@@ -17,6 +17,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
@@ -83,7 +84,7 @@ func TestInterruptedBatchReportsACompleteRun(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	on := runnertest.Quiet()
-	on.NewStage = func(simulated.Options) scenarios.Stage { return &cancelAtClose{cancel: cancel} }
+	on.NewStage = func(simulated.Options) execution.Stage { return &cancelAtClose{cancel: cancel} }
 	_, err := report(ctx, on, out, jobs)
 	require.EqualError(t, err, "interrupted: 1 of 2 runs finished", "no run is unfinished")
 	require.FileExists(t, jobs[0].Folder.Path(run.VerdictsFile))

@@ -18,6 +18,7 @@ import (
 
 	"muster/checker/exit"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
@@ -122,7 +123,7 @@ func TestAKilledRunClaimsOnlyWhatItHasRecorded(t *testing.T) {
 			copyOnce()
 		}
 	}}
-	_, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, job.Scenario, job.Seed), job.Folder)
+	_, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, job.Scenario, job.Seed), job.Folder)
 	require.NoError(t, err)
 
 	for folder, isKilled := range map[run.Folder]bool{killed: true, job.Folder: false} {
@@ -168,7 +169,7 @@ func (*liveStage) Name() string { return scenarios.StageLive }
 func quietLive() *open.System {
 	on := runnertest.Quiet()
 	on.Description = system.OwnNode().OnProcesses()
-	on.NewStage = func(simulated.Options) scenarios.Stage { return new(liveStage) }
+	on.NewStage = func(simulated.Options) execution.Stage { return new(liveStage) }
 	return on
 }
 
@@ -197,7 +198,7 @@ func TestALiveRunIsNeverReplaced(t *testing.T) {
 	require.Equal(t, first, contents(t, job.Folder), "nor does a simulated run with that folder's name replace it")
 	result := runner.Runner{System: runnertest.Quiet()}.One(t.Context(), job)
 	require.ErrorContains(t, result.Err, "holds a live run", "nor one whose folder the user has named")
-	_, err := scenarios.Drive(t.Context(), new(runnertest.Stage), runnertest.Resolved(t, job.Scenario, 1), job.Folder)
+	_, err := execution.Drive(t.Context(), new(runnertest.Stage), runnertest.Resolved(t, job.Scenario, 1), job.Folder)
 	require.ErrorContains(t, err, "holds a live run")
 	require.Equal(t, first, contents(t, job.Folder))
 }

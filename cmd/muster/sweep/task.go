@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"muster/checker/applications"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
@@ -96,7 +97,7 @@ func together(chosen []scenarios.Scenario, tasks map[string]sweep.Task) [][]swee
 		jobs = append(jobs, scenarios.Job{Scenario: s})
 	}
 	var groups [][]sweep.Task
-	for _, indexes := range scenarios.Groups(jobs, maxTogether) {
+	for _, indexes := range execution.Groups(jobs, maxTogether) {
 		var group []sweep.Task
 		for _, i := range indexes {
 			group = append(group, tasks[chosen[i].Name])

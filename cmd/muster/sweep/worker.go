@@ -16,6 +16,7 @@ import (
 
 	"muster/internal/runner"
 	"muster/internal/runner/assertions"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
@@ -118,7 +119,7 @@ func (w *worker) do(ctx context.Context, queued []sweep.Job, submit func(int, []
 // persist runs a group and passes each result to done. Runs that hit a host error are retried after a pause. If all
 // retries fail, the error ends the worker and leaves the remaining runs to other workers.
 func (w *worker) persist(
-	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group scenarios.Group,
+	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group execution.Group,
 	done func(int, runner.Result) error,
 ) error {
 	for pauses := w.pauses; ; pauses = pauses[1:] {
@@ -147,9 +148,9 @@ func (w *worker) persist(
 
 // attempt runs a group up to the first host error. It returns the remaining runs and the error.
 func (w *worker) attempt(
-	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group scenarios.Group,
+	ctx context.Context, r runner.Runner, jobs []scenarios.Job, group execution.Group,
 	done func(int, runner.Result) error,
-) (left scenarios.Group, err error) {
+) (left execution.Group, err error) {
 	folder, err := os.MkdirTemp(w.scratch, "runs-")
 	if err != nil {
 		return group, err

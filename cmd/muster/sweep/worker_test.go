@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/model/run"
 	"muster/scenarios"
@@ -40,7 +41,7 @@ func TestAFailureOfTheHostIsNoResult(t *testing.T) {
 			jobs := []scenarios.Job{{Scenario: runnertest.Brief(), Seed: 1}}
 			jobs[0].Scenario.Plan = nil
 			var submitted []bool
-			err := w.persist(t.Context(), r, jobs, scenarios.Group{0}, func(_ int, result runner.Result) error {
+			err := w.persist(t.Context(), r, jobs, execution.Group{0}, func(_ int, result runner.Result) error {
 				submitted = append(submitted, result.Err == nil && result.Run.Ending().Kind == run.Completed)
 				return nil
 			})

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"muster/cmd/muster/replay"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/trace"
 	"muster/simtest/simtestcore"
@@ -112,13 +112,13 @@ func (in Inspection) retrace(ctx context.Context, before run.Run, selected selec
 		return err
 	}
 	// The new trace starts at the checkpoint before From, so it covers the whole range.
-	execution, _, err := replayer.ReplayTo(ctx, selected.filter.From, simulated.Options{Trace: in.Level}, scratch)
+	running, _, err := replayer.ReplayTo(ctx, selected.filter.From, simulated.Options{Trace: in.Level}, scratch)
 	if err != nil {
 		return err
 	}
 	// Events at the end time are included, but not the events of a fault that is injected exactly then.
-	err = execution.To(ctx, min(selected.filter.To, before.Lasted))
-	return errors.Join(err, abandon(execution))
+	err = running.To(ctx, min(selected.filter.To, before.Lasted))
+	return errors.Join(err, abandon(running))
 }
 
 func (in Inspection) printState(ctx context.Context, before run.Run, scratch run.Folder) (err error) {
@@ -138,20 +138,20 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 	if in.Until == nil {
 		return nil
 	}
-	execution, start, err := replayer.ReplayTo(ctx, at.Duration, simulated.Options{}, scratch)
+	running, start, err := replayer.ReplayTo(ctx, at.Duration, simulated.Options{}, scratch)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, abandon(execution)) }()
+	defer func() { err = errors.Join(err, abandon(running)) }()
 	replay.WarnOfCheckpoints(in.Stderr, start)
-	stage, ok := execution.Stage().(*simulated.Stage)
+	stage, ok := running.Stage().(*simulated.Stage)
 	if !ok {
 		return errors.New("only simulated runs can be inspected")
 	}
 	s := state{
-		folder: in.Folder, before: before, at: at, world: sim.ViewOf(stage.World()), injected: execution.Injections(),
+		folder: in.Folder, before: before, at: at, world: sim.ViewOf(stage.World()), injected: running.Injections(),
 	}
-	if next, more := execution.Next(); more {
+	if next, more := running.Next(); more {
 		s.next = next
 	}
 	return s.write(in.Stdout)
@@ -189,6 +189,6 @@ func (in Inspection) printStateOfTest(ctx context.Context, before run.Run, scrat
 }
 
 // abandon ends a paused run, completes its trace file and closes its stage.
-func abandon(execution *scenarios.Execution) error {
-	return errors.Join(execution.Abandon(), execution.Stage().Close())
+func abandon(running *execution.Execution) error {
+	return errors.Join(running.Abandon(), running.Stage().Close())
 }

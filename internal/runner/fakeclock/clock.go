@@ -11,6 +11,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/model/run"
 	"muster/scenarios"
@@ -79,7 +80,7 @@ func (c *Clock) Inject(kind run.Kind, p scenarios.Parameters) error {
 }
 
 // Keep undoes all faults but some, at a true time. The processes see only the result.
-func (c *Clock) Keep(kept []scenarios.Injection, at time.Duration) error {
+func (c *Clock) Keep(kept []execution.Injection, at time.Duration) error {
 	skew, err := stage.GatheredOffset(kept, at)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"muster/checker"
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/findings"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runnertest"
@@ -28,7 +29,7 @@ func drive(t *testing.T, f findings.Finding, build findings.Build, s scenarios.S
 	built, err := f.Programs(t.Context(), build, "../../..", cache, os.Stderr)
 	require.NoError(t, err)
 	folder, stage := run.Folder(t.TempDir()), simulated.New(built, simulated.Options{})
-	made, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, s, 1), folder)
+	made, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, s, 1), folder)
 	require.NoError(t, errors.Join(err, stage.Close()))
 	return folder, made
 }

@@ -11,14 +11,14 @@ import (
 	"strings"
 
 	"muster/checker/applications"
+	"muster/internal/runner/execution"
 	"muster/model"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // prepareApplications creates the processes of the providers and consumers, and returns their machines. It starts none.
 // urls lists the nodes as NAME=URL.
-func (s *Stage) prepareApplications(d scenarios.Deployment, nodes []run.Machine, urls []string) ([]run.Machine, error) {
+func (s *Stage) prepareApplications(d execution.Deployment, nodes []run.Machine, urls []string) ([]run.Machine, error) {
 	machines := d.ApplicationMachines()
 	for i := range machines {
 		m := &machines[i]
@@ -75,7 +75,7 @@ func checkPortsFree(m run.Machine, a model.Applications) error {
 
 // newApplication returns the process of a team's own command. A Go package runs in a folder of its own, as it does on a
 // simulated machine. Any other command sees the folder in which its relative paths begin.
-func (s *Stage) newApplication(d scenarios.Deployment, m run.Machine, place applications.Place) (*process, error) {
+func (s *Stage) newApplication(d execution.Deployment, m run.Machine, place applications.Place) (*process, error) {
 	command, err := applications.Parse(d.CommandOf(m))
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (s *Stage) isNode(name string) bool {
 }
 
 // hindersNodes reports whether a fault in force may keep the nodes from serving. A dead application does not.
-func (s *Stage) hindersNodes(fault scenarios.Injection) bool {
+func (s *Stage) hindersNodes(fault execution.Injection) bool {
 	isOther := func(name string) bool { return !slices.Contains(s.applications, name) }
 	return !fault.Kind.Stops() || len(fault.Machines) == 0 || slices.ContainsFunc(fault.Machines, isOther)
 }

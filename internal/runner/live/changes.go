@@ -1,6 +1,7 @@
 package live
 
 import (
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
@@ -8,7 +9,7 @@ import (
 )
 
 // Changes returns what Boot has given the nodes, besides what the deployment asks for.
-func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
+func (s *Stage) Changes(d execution.Deployment) []run.Change {
 	if s.system.Server.Is(system.AnyNode) {
 		changes := []run.Change{stage.Insecure()}
 		if _, shared := s.host.(*loopback); shared {

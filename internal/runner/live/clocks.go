@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/fakeclock"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // sharedClock is the reason why a clock fault is skipped. muster's commands refuse such a scenario beforehand.
@@ -57,10 +57,10 @@ func (s *Stage) refreshClocks() (err error) {
 }
 
 // changeClocks applies a clock fault to its targets.
-func (s *Stage) changeClocks(fault scenarios.Injection) (err error) {
+func (s *Stage) changeClocks(fault execution.Injection) (err error) {
 	for _, name := range fault.Machines {
 		if s.clocks[name] == nil || !s.hasClocks() {
-			return fmt.Errorf("%w: %s: %s", scenarios.ErrUnsupported, name, sharedClock)
+			return fmt.Errorf("%w: %s: %s", execution.ErrUnsupported, name, sharedClock)
 		}
 	}
 	for _, name := range fault.Machines {
@@ -74,7 +74,7 @@ func (s *Stage) changeClocks(fault scenarios.Injection) (err error) {
 }
 
 // skewEvidence reports the skew of each target's clock.
-func (s *Stage) skewEvidence(now *injected) (evidence scenarios.Evidence) {
+func (s *Stage) skewEvidence(now *injected) (evidence execution.Evidence) {
 	var texts []string
 	for _, name := range now.injection.Machines {
 		c := s.clocks[name]

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/fakeclock"
 	"muster/model/run"
 	"muster/registries/leftovers"
@@ -33,7 +34,7 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 		{run.KindClockJump, -3 * time.Hour, -2 * time.Hour},
 		{run.KindClockReset, 0, 0},
 	} {
-		_, err := stage.Inject(t.Context(), scenarios.Injection{
+		_, err := stage.Inject(t.Context(), execution.Injection{
 			Number: i + 1, Kind: step.kind, Machines: []string{"n1"},
 			Parameters: scenarios.Parameters{Offset: step.offset},
 		})
@@ -48,6 +49,6 @@ func TestClocksOfJavaServersLie(t *testing.T) {
 		require.Equal(t, step.skew, stage.Clocks()[0].Offset)
 	}
 	_, err := stage.Inject(t.Context(),
-		scenarios.Injection{Number: 4, Kind: run.KindClockFreeze, Machines: []string{"clients"}})
-	require.ErrorIs(t, err, scenarios.ErrUnsupported)
+		execution.Injection{Number: 4, Kind: run.KindClockFreeze, Machines: []string{"clients"}})
+	require.ErrorIs(t, err, execution.ErrUnsupported)
 }

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // The names of the copies of a node's data folder.
@@ -43,7 +43,7 @@ const stopsWithin = 200 * time.Millisecond
 func (s *Stage) backUp(now *injected, p *process) (err error) {
 	if !slices.Contains(now.injection.Down, p.name) && p.running() {
 		if p.stopThrottling != nil {
-			return fmt.Errorf("%w: a throttled process cannot be paused for a backup", scenarios.ErrUnsupported)
+			return fmt.Errorf("%w: a throttled process cannot be paused for a backup", execution.ErrUnsupported)
 		}
 		if err := p.pause(); err != nil {
 			return err
@@ -67,7 +67,7 @@ func (s *Stage) backUp(now *injected, p *process) (err error) {
 func (s *Stage) replaceData(now *injected, p *process, name string) error {
 	for _, node := range now.injection.Machines { // before the first is touched
 		if _, err := os.Stat(s.copyFolder(node, name)); err != nil && name == backup {
-			return fmt.Errorf("%w %s", scenarios.ErrNoBackup, node)
+			return fmt.Errorf("%w %s", execution.ErrNoBackup, node)
 		}
 	}
 	if err := errors.Join(p.kill(), s.keepServerLogs(p)); err != nil {

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"muster/internal/runner/execution"
 	"muster/model/seeded"
-	"muster/scenarios"
 )
 
 // disk is a node's private tmpfs, which can be filled. The zero value means that the node has none.
@@ -47,7 +47,7 @@ func (d disk) filler() string { return filepath.Join(d.folder, "filler") }
 func (d disk) fill(room int64) error {
 	if d.folder == "" || d.reason != "" {
 		return fmt.Errorf("%w: filling a disk requires mounting one, which is not permitted here: %s",
-			scenarios.ErrUnsupported, d.reason)
+			execution.ErrUnsupported, d.reason)
 	}
 	file, err := os.Create(d.filler()) // truncates an earlier filler before free space is measured
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // No disk is mounted for a plan whose disk faults are all skipped, but its repair is still injected.
@@ -17,7 +17,7 @@ func TestRepairWithoutADiskDeletesNothing(t *testing.T) {
 	stage := newStage(Options{})
 	stage.host, stage.processes["n1"] = &loopback{}, &process{name: "n1"}
 	_, err := stage.Inject(t.Context(),
-		scenarios.Injection{Number: 1, Kind: run.KindDiskRepair, Machines: []string{"n1"}})
+		execution.Injection{Number: 1, Kind: run.KindDiskRepair, Machines: []string{"n1"}})
 	require.NoError(t, err)
 	require.FileExists(t, "filler")
 }

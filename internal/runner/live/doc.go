@@ -8,6 +8,6 @@
 // A Target runs the workload against an existing cluster without harming it. It injects no faults, and writes only to a
 // namespace of its own, which it empties at the end.
 //
-// Both implement scenarios.Stage, and know programs only by their command lines and output. The package must not import
+// Both implement execution.Stage, and know programs only by their command lines and output. The package must not import
 // the node, and takes only the models of a link and a clock from the simulator.
 package live

@@ -12,6 +12,8 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
+	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
 	"muster/model/run"
@@ -50,7 +52,7 @@ func TestRealRegistry(t *testing.T) {
 	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
-	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, stretched(scenario, 2), 1), folder)
+	ran, err := execution.Drive(t.Context(), stage, resolved(t, stretched(scenario, 2), 1), folder)
 	require.NoError(t, err)
 	require.Equal(t, "etcd@"+version, ran.Options["node"])
 	require.Contains(t, ran.Replay, "--registry etcd@"+version)
@@ -87,7 +89,7 @@ func TestRealRegistryAsTarget(t *testing.T) {
 	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
-	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
+	ran, err := execution.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
 	require.Contains(t, ran.Replay, "--registry etcd")
 	history, err := folder.ReadHistory()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/registries/leftovers"
 	"muster/scenarios"
@@ -15,7 +16,7 @@ import (
 func TestFilesOfNodesAreReplacedAtomically(t *testing.T) {
 	s := newStage(Options{})
 	s.mark, s.members = &leftovers.Mark{Folder: t.TempDir()}, []string{"127.0.0.1:1"}
-	s.inForce = append(s.inForce, scenarios.Injection{
+	s.inForce = append(s.inForce, execution.Injection{
 		Kind: run.KindFailpoint, Machines: []string{"n1"},
 		Parameters: scenarios.Parameters{Failpoint: "a/b", Term: "off"},
 	})

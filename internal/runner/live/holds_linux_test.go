@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -44,7 +45,7 @@ func TestAProcessRunsOnceNoFaultHoldsIt(t *testing.T) {
 	require.NoError(t, err)
 	stage := newStage(options)
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
+	execution, err := execution.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	for at, remains := execution.Next(); remains; at, remains = execution.Next() {
 		require.NoError(t, execution.To(t.Context(), at+1))

@@ -9,9 +9,9 @@ import (
 	"os/exec"
 	"strconv"
 
+	"muster/internal/runner/execution"
 	"muster/registries"
 	"muster/registries/cluster"
-	"muster/scenarios"
 )
 
 // hostNetwork is the network that processes run in: a namespace per machine, or the shared loopback interface.
@@ -23,11 +23,11 @@ type hostNetwork interface {
 	// command returns the command line that runs a program on a machine.
 	command(machine string, arguments []string) []string
 	// cut drops packets in exactly these directions, and restores all others.
-	cut(ctx context.Context, cuts []scenarios.Link) error
-	// shape degrades exactly these directions, and restores all others. It may return scenarios.ErrUnsupported.
-	shape(ctx context.Context, links map[scenarios.Link]shape) error
-	// reset destroys the sockets on these links and returns their number. It may return scenarios.ErrUnsupported.
-	reset(ctx context.Context, links []scenarios.Link) (int, error)
+	cut(ctx context.Context, cuts []execution.Link) error
+	// shape degrades exactly these directions, and restores all others. It may return execution.ErrUnsupported.
+	shape(ctx context.Context, links map[execution.Link]shape) error
+	// reset destroys the sockets on these links and returns their number. It may return execution.ErrUnsupported.
+	reset(ctx context.Context, links []execution.Link) (int, error)
 	// traffic returns the packet counters of the shaped links.
 	traffic() traffic
 	// dropped returns the number of packets that cuts have dropped.
@@ -139,24 +139,24 @@ func (l *loopback) dial(string) registries.Dial { return new(net.Dialer).DialCon
 func (l *loopback) command(_ string, arguments []string) []string { return arguments }
 
 func (l *loopback) unsupported() error {
-	return fmt.Errorf("%w: all processes share the loopback interface (%s)", scenarios.ErrUnsupported, l.reason)
+	return fmt.Errorf("%w: all processes share the loopback interface (%s)", execution.ErrUnsupported, l.reason)
 }
 
-func (l *loopback) cut(_ context.Context, cuts []scenarios.Link) error {
+func (l *loopback) cut(_ context.Context, cuts []execution.Link) error {
 	if len(cuts) == 0 {
 		return nil
 	}
 	return l.unsupported()
 }
 
-func (l *loopback) shape(_ context.Context, links map[scenarios.Link]shape) error {
+func (l *loopback) shape(_ context.Context, links map[execution.Link]shape) error {
 	if len(links) == 0 {
 		return nil
 	}
 	return l.unsupported()
 }
 
-func (l *loopback) reset(context.Context, []scenarios.Link) (int, error) { return 0, l.unsupported() }
+func (l *loopback) reset(context.Context, []execution.Link) (int, error) { return 0, l.unsupported() }
 
 func (l *loopback) traffic() traffic                        { return traffic{} }
 func (l *loopback) dropped(context.Context) (uint64, error) { return 0, nil }

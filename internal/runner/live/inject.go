@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
@@ -21,7 +22,7 @@ func Cannot(kind run.Kind) string { return fit.NeverLive(kind, scenarios.Paramet
 
 // injected is the record of an injected fault, from which its evidence is computed.
 type injected struct {
-	injection scenarios.Injection
+	injection execution.Injection
 	// lostBefore and trafficBefore are the packet counters at the time of the injection.
 	lostBefore    uint64
 	trafficBefore traffic
@@ -34,14 +35,14 @@ type injected struct {
 	// done counts immediate effects: bits flipped, members listed, files replaced or sockets destroyed.
 	done int
 	// final is the evidence of a fault that lasted to the end. It is taken while the programs still run.
-	final *scenarios.Evidence
+	final *execution.Evidence
 }
 
-// Inject injects a fault and returns the true time at which it took effect. The error wraps scenarios.ErrUnsupported if
+// Inject injects a fault and returns the true time at which it took effect. The error wraps execution.ErrUnsupported if
 // this host cannot inject it.
-func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (s *Stage) Inject(ctx context.Context, injection execution.Injection) (time.Duration, error) {
 	if why := fit.NeverLive(injection.Kind, injection.Parameters); why != "" {
-		return 0, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, why)
+		return 0, fmt.Errorf("%w: %s", execution.ErrUnsupported, why)
 	}
 	if injection.Kind.IsOperation() {
 		return s.Now(), s.operate(injection)
@@ -118,7 +119,7 @@ func (s *Stage) apply(ctx context.Context, now *injected) (err error) {
 	case fault.Kind.Family() == run.ClockFamily:
 		return s.changeClocks(fault)
 	case fault.Kind.Fault().Names == run.NamesNobody:
-		return scenarios.Refusal(fault.Kind)
+		return execution.Refusal(fault.Kind)
 	default:
 		for _, name := range fault.Machines {
 			if err := s.applyToProcess(now, s.processes[name]); err != nil {
@@ -156,7 +157,7 @@ func (s *Stage) applyToProcess(now *injected, p *process) error {
 			return p.resume()
 		}
 	case run.EnablesDefect, run.DisablesDefects:
-		text := scenarios.FailpointsFile(s.inForceOn(p, run.EnablesDefect)...)
+		text := execution.FailpointsFile(s.inForceOn(p, run.EnablesDefect)...)
 		if err := replaceFile(s.failpointsFile(p.name), text); err != nil {
 			return err
 		}
@@ -180,7 +181,7 @@ func (s *Stage) applyToProcess(now *injected, p *process) error {
 	case run.FalsifiesMembers, run.CorrectsMembers:
 		return s.switchMembers(now, p)
 	default:
-		return scenarios.Refusal(fault.Kind)
+		return execution.Refusal(fault.Kind)
 	}
 	return nil
 }
@@ -193,9 +194,9 @@ func (s *Stage) throttle(p *process) {
 }
 
 // inForceOn returns the faults in force on a process that have any of some effects.
-func (s *Stage) inForceOn(p *process, effects run.Effects) []scenarios.Injection {
-	isElsewhere := func(fault scenarios.Injection) bool { return !slices.Contains(fault.Machines, p.name) }
-	return slices.DeleteFunc(scenarios.Having(s.inForce, effects), isElsewhere)
+func (s *Stage) inForceOn(p *process, effects run.Effects) []execution.Injection {
+	isElsewhere := func(fault execution.Injection) bool { return !slices.Contains(fault.Machines, p.name) }
+	return slices.DeleteFunc(execution.Having(s.inForce, effects), isElsewhere)
 }
 
 // upgrade starts a process again with the next build.
@@ -208,7 +209,7 @@ func (s *Stage) upgrade(p *process) error {
 	}
 	next := s.options.Programs.Next
 	if next == "" {
-		return fmt.Errorf("%w: there is no next build to upgrade to", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: there is no next build to upgrade to", execution.ErrUnsupported)
 	}
 	if at := slices.Index(p.arguments, s.options.Programs.Registry); at >= 0 {
 		p.arguments[at] = next
@@ -217,13 +218,13 @@ func (s *Stage) upgrade(p *process) error {
 }
 
 // Evidence returns the effect of a fault so far.
-func (s *Stage) Evidence(number int) scenarios.Evidence {
+func (s *Stage) Evidence(number int) execution.Evidence {
 	now, known := s.injected[number]
 	if !known {
-		return scenarios.Evidence{Text: "not injected"}
+		return execution.Evidence{Text: "not injected"}
 	}
-	counted := func(count uint64, what string) scenarios.Evidence {
-		return scenarios.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
+	counted := func(count uint64, what string) execution.Evidence {
+		return execution.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
 	}
 	runsNow := func(name string) bool { return !now.injection.Kind.Stops() && s.processes[name].running() }
 	switch kind := now.injection.Kind; {
@@ -234,7 +235,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	case kind.Cuts():
 		dropped, err := s.host.dropped(context.Background())
 		if err != nil {
-			return scenarios.Evidence{Text: "packets were not counted: " + err.Error()}
+			return execution.Evidence{Text: "packets were not counted: " + err.Error()}
 		}
 		return counted(dropped-now.lostBefore, "packets dropped")
 	case kind.Has(run.ChangesMembers):
@@ -246,12 +247,12 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 	case len(now.holds) > 0:
 		return s.holdEvidence(now)
 	case !now.ran && !slices.ContainsFunc(now.injection.Machines, runsNow):
-		return scenarios.Evidence{Text: "no program was running when the fault was injected"}
+		return execution.Evidence{Text: "no program was running when the fault was injected"}
 	case !now.ran:
-		return scenarios.Evidence{HadEffect: true, Text: "the program ran again during the fault"}
+		return execution.Evidence{HadEffect: true, Text: "the program ran again during the fault"}
 	}
 	unseen := unseenTexts[now.injection.Kind.Effects()]
-	return scenarios.Evidence{HadEffect: true, Text: "the program was running when the fault was injected" + unseen}
+	return execution.Evidence{HadEffect: true, Text: "the program was running when the fault was injected" + unseen}
 }
 
 // doneTexts says what injected.done counts.
@@ -274,7 +275,7 @@ var unseenTexts = map[run.Effects]string{
 
 // reshape gives each directed link the combined shape of its zones and the faults in force.
 func (s *Stage) reshape(ctx context.Context) error {
-	shapes := map[scenarios.Link]shape{}
+	shapes := map[execution.Link]shape{}
 	for _, distance := range s.distances {
 		shapes[distance.Link] = shape{Link: network.Link{Latency: network.Latency{Min: distance.Delay}}}
 	}
@@ -296,9 +297,9 @@ func (s *Stage) reshape(ctx context.Context) error {
 }
 
 // cuts returns the directed links that are cut now. It omits flapping cuts that are lifted.
-func (s *Stage) cuts() []scenarios.Link {
-	var cuts []scenarios.Link
-	for _, fault := range scenarios.Having(s.inForce, run.BlocksPackets) {
+func (s *Stage) cuts() []execution.Link {
+	var cuts []execution.Link
+	for _, fault := range execution.Having(s.inForce, run.BlocksPackets) {
 		if !fault.HalfOpen && !s.injected[fault.Number].lifted {
 			cuts = append(cuts, fault.Links...)
 		}

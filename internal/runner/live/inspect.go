@@ -5,10 +5,10 @@ import (
 	"errors"
 	"net"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/system/fit"
 	"muster/registries/leftovers"
-	"muster/scenarios"
 )
 
 // InspectHost finds out what this host lacks for live runs, for muster's commands. It creates and removes a small
@@ -28,7 +28,7 @@ func InspectHost(ctx context.Context, loopbackOnly bool) (found fit.Host, err er
 	if found.NoNamespaces = whyLoopback(loopbackOnly); found.NoNamespaces != "" {
 		return found, nil
 	}
-	link := scenarios.Link{From: "n1", To: "n2"}
+	link := execution.Link{From: "n1", To: "n2"}
 	network, err := newNamespaces(ctx, mark.Name, []string{link.From, link.To}, nil, nodePort)
 	if err != nil {
 		found.NoNamespaces = "they are not permitted here: " + err.Error()
@@ -44,7 +44,7 @@ func InspectHost(ctx context.Context, loopbackOnly bool) (found fit.Host, err er
 }
 
 // resets reports whether a connection over a link can be destroyed. ss shows only then whether the kernel can do that.
-func (n *namespaces) resets(ctx context.Context, link scenarios.Link) bool {
+func (n *namespaces) resets(ctx context.Context, link execution.Link) bool {
 	var listener net.Listener
 	err := n.within(link.To, func() (err error) {
 		listener, err = net.Listen("tcp", n.address(link.To))
@@ -59,6 +59,6 @@ func (n *namespaces) resets(ctx context.Context, link scenarios.Link) bool {
 		return false
 	}
 	defer connection.Close()
-	destroyed, err := n.reset(ctx, []scenarios.Link{link})
+	destroyed, err := n.reset(ctx, []execution.Link{link})
 	return err == nil && destroyed > 0
 }

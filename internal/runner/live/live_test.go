@@ -20,6 +20,7 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
@@ -145,7 +146,7 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 	folder := run.Folder(t.TempDir())
 	stage := &patient{Stage: newStage(Options{Programs: programs})}
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
+	ran, err := execution.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
 	require.Empty(t, ran.Interrupted)
 	require.Len(t, ran.Guests, 3)
@@ -163,10 +164,10 @@ func TestEveryKindIsInjectedOrSkipped(t *testing.T) {
 		case injection.Kind.Family() == run.ClockFamily:
 			require.Contains(t, injection.Skipped, sharedClock, injection.Text)
 		case why != "":
-			require.Contains(t, injection.Skipped, scenarios.ErrUnsupported.Error(), injection.Text)
+			require.Contains(t, injection.Skipped, execution.ErrUnsupported.Error(), injection.Text)
 			require.Contains(t, injection.Skipped, why, injection.Text)
 		case mayBeMissing(injection.Kind, apart) && injection.Skipped != "":
-			require.Contains(t, injection.Skipped, scenarios.ErrUnsupported.Error(), injection.Text)
+			require.Contains(t, injection.Skipped, execution.ErrUnsupported.Error(), injection.Text)
 		default:
 			require.Empty(t, injection.Skipped, injection.Text)
 			require.True(t, injection.HadEffect, "%s: %s", injection.Text, injection.Evidence)
@@ -214,7 +215,7 @@ func TestNobodyIsProbedOnTheHostsNetwork(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
 	scenario, err := scenarios.Find("servers-die")
 	require.NoError(t, err)
-	_, err = scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
+	_, err = execution.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.ErrorContains(t, err,
 		"nodes that probe instances need their own network namespaces (the loopback interface was requested)")
 }
@@ -244,7 +245,7 @@ func TestTargetIsLeftAsItWas(t *testing.T) {
 	})
 	defer func() { require.NoError(t, stage.Close()) }()
 	folder := run.Folder(t.TempDir())
-	ran, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
+	ran, err := execution.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, err)
 	require.Equal(t, "muster-leftasitwas", ran.Options["namespace"])
 	history, err := folder.ReadHistory()
@@ -279,7 +280,7 @@ func TestInterruptedBoot(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	stage := newStage(Options{})
-	_, err := stage.Boot(ctx, scenarios.Deployment{Cluster: scenarios.Cluster{Nodes: 1}}, nil)
+	_, err := stage.Boot(ctx, execution.Deployment{Cluster: scenarios.Cluster{Nodes: 1}}, nil)
 	require.Error(t, err)
 	require.NoError(t, stage.Close())
 }
@@ -323,7 +324,7 @@ func TestLoopbackNamesWhyTheNetworkCannotBeCut(t *testing.T) {
 		require.NotEqual(t, l.address("n1"), other.address("n1"), "runs beside each other share no address")
 	}
 	require.NoError(t, l.cut(t.Context(), nil))
-	err = l.cut(t.Context(), []scenarios.Link{{From: "n1", To: "n2"}})
-	require.ErrorIs(t, err, scenarios.ErrUnsupported)
+	err = l.cut(t.Context(), []execution.Link{{From: "n1", To: "n2"}})
+	require.ErrorIs(t, err, execution.ErrUnsupported)
 	require.ErrorContains(t, err, "need root")
 }

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"syscall"
 
+	"muster/internal/runner/execution"
 	"muster/registries/leftovers"
-	"muster/scenarios"
 )
 
 // nodePort is the port of muster's nodes when each has its own address.
@@ -41,10 +41,10 @@ type namespaces struct {
 	subnet   string
 	nodePort string
 	// cuts are the links that are cut, and shaped the links that go through the relay. relay is created on first use.
-	cuts, shaped []scenarios.Link
+	cuts, shaped []execution.Link
 	relay        *relay
 	// arp holds the MAC address of each static ARP entry in force.
-	arp map[scenarios.Link]string
+	arp map[execution.Link]string
 }
 
 // No interface has these MAC addresses, so the kernel drops their frames and only the relay's raw socket sees them. The
@@ -75,7 +75,7 @@ func newNamespaces(ctx context.Context, token string, nodes, workloads []string,
 		nodes:    nodes,
 		subnet:   fmt.Sprintf("10.%d.%d", 64+rand.IntN(128), rand.IntN(250)),
 		nodePort: nodePort,
-		arp:      map[scenarios.Link]string{},
+		arp:      map[execution.Link]string{},
 	}
 	if err := n.build(ctx); err != nil {
 		return nil, errors.Join(err, n.close())
@@ -146,7 +146,7 @@ func (n *namespaces) command(machine string, arguments []string) []string {
 	return append([]string{"ip", "netns", "exec", n.space(machine)}, arguments...)
 }
 
-func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Link) error {
+func (n *namespaces) cut(ctx context.Context, cuts []execution.Link) error {
 	n.cuts = slices.Clone(cuts)
 	return n.updateARP(ctx)
 }
@@ -154,7 +154,7 @@ func (n *namespaces) cut(ctx context.Context, cuts []scenarios.Link) error {
 // updateARP updates the static ARP entries: cut links lead to the sink, shaped links to the relay, and others have
 // none.
 func (n *namespaces) updateARP(ctx context.Context) error {
-	entries := map[scenarios.Link]string{}
+	entries := map[execution.Link]string{}
 	for _, link := range n.shaped {
 		entries[link] = relayAddress
 	}
@@ -163,7 +163,7 @@ func (n *namespaces) updateARP(ctx context.Context) error {
 	}
 	for _, from := range n.machines {
 		for _, to := range n.machines {
-			link := scenarios.Link{From: from, To: to}
+			link := execution.Link{From: from, To: to}
 			mac := entries[link]
 			if n.arp[link] == mac {
 				continue

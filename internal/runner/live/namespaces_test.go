@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/registries/leftovers"
-	"muster/scenarios"
 )
 
 // actAs, in the environment, turns this test binary into a small program to be run on a machine.
@@ -132,7 +132,7 @@ func TestCutsLastUntilHealedAndGoOneWay(t *testing.T) {
 	ctx := context.Background()
 	before, err := n.dropped(ctx)
 	require.NoError(t, err)
-	require.NoError(t, n.cut(ctx, []scenarios.Link{{From: "n1", To: "n2"}}))
+	require.NoError(t, n.cut(ctx, []execution.Link{{From: "n1", To: "n2"}}))
 	require.False(t, reaches("n1", "n2"), "the way there is cut")
 	require.False(t, reaches("n2", "n1"), "answers take the way that is cut")
 	reach("clients", "n1", "it is not cut")

@@ -16,6 +16,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -80,7 +81,7 @@ func driveNode(t *testing.T, does string, options Options, lasts time.Duration, 
 	scenario := brief()
 	scenario.Cluster, scenario.Plan, scenario.Lasts, scenario.Load.Stop = scenarios.Nodes(1), plan, lasts, 0
 	stage, folder := newStage(options), run.Folder(t.TempDir())
-	_, _ = scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder) // the folder says how it ended
+	_, _ = execution.Drive(t.Context(), stage, resolved(t, scenario, 1), folder) // the folder says how it ended
 	require.NoError(t, stage.Close())
 	return folder
 }

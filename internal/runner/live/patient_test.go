@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -30,7 +31,7 @@ func stretched(s scenarios.Scenario, slower time.Duration) scenarios.Scenario {
 // awaitsClients is a stage whose run lasts until its clients have exited.
 type awaitsClients struct{ *Stage }
 
-func (a awaitsClients) Finish(ctx context.Context) (scenarios.Ending, error) {
+func (a awaitsClients) Finish(ctx context.Context) (execution.Ending, error) {
 	for _, name := range a.workloads {
 		await(func() bool { return !a.processes[name].running() })
 	}
@@ -53,7 +54,7 @@ func (p *patient) Advance(ctx context.Context, until time.Duration) error {
 	return p.Stage.Advance(ctx, p.Stage.Now()+step)
 }
 
-func (p *patient) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (p *patient) Inject(ctx context.Context, injection execution.Injection) (time.Duration, error) {
 	if injection.Kind == run.KindReset {
 		await(func() bool { return slices.ContainsFunc(injection.Links, p.connected) })
 	}
@@ -66,7 +67,7 @@ func (p *patient) Inject(ctx context.Context, injection scenarios.Injection) (ti
 
 // connected reports whether a node has an established connection to a port of another. It reports true if that cannot
 // be known, so that nobody waits for it.
-func (p *patient) connected(link scenarios.Link) bool {
+func (p *patient) connected(link execution.Link) bool {
 	sockets, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/tcp", p.processes[link.From].command.Process.Pid))
 	if err != nil {
 		return true
@@ -84,7 +85,7 @@ func (p *patient) Toggle(ctx context.Context, number int, there bool) error {
 	return p.Stage.Toggle(ctx, number, there)
 }
 
-func (p *patient) Evidence(number int) (evidence scenarios.Evidence) {
+func (p *patient) Evidence(number int) (evidence execution.Evidence) {
 	await(func() bool {
 		evidence = p.Stage.Evidence(number)
 		return evidence.HadEffect

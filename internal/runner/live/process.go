@@ -17,10 +17,10 @@ import (
 	"time"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/model/host"
 	"muster/model/run"
 	"muster/model/serverlog"
-	"muster/scenarios"
 )
 
 // readyWithin is how long a node may take to become ready.
@@ -86,7 +86,7 @@ func (p *process) start() error {
 		return errors.New("the program is already running")
 	}
 	if len(p.arguments) == 0 {
-		return fmt.Errorf("%w: only muster's own node can join a running cluster", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: only muster's own node can join a running cluster", execution.ErrUnsupported)
 	}
 	command := exec.Command(p.arguments[0], p.arguments[1:]...)
 	command.Env, command.Dir = p.environment, p.folder

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // procStat is the state of a process as the kernel reports it.
@@ -76,7 +76,7 @@ type hold struct {
 }
 
 // note returns the baselines of the programs that a fault pauses or throttles.
-func (s *Stage) note(injection scenarios.Injection) map[string]hold {
+func (s *Stage) note(injection execution.Injection) map[string]hold {
 	if !injection.Kind.Has(run.Pauses | run.SlowsCPU) {
 		return nil
 	}
@@ -91,8 +91,8 @@ func (s *Stage) note(injection scenarios.Injection) map[string]hold {
 }
 
 // holdEvidence reports whether paused or throttled programs were really stopped, and how much CPU time they got.
-func (s *Stage) holdEvidence(now *injected) scenarios.Evidence {
-	var evidence scenarios.Evidence
+func (s *Stage) holdEvidence(now *injected) execution.Evidence {
+	var evidence execution.Evidence
 	var said []string
 	for _, name := range now.injection.Machines {
 		before, noted := now.holds[name]

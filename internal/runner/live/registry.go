@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/registries"
-	"muster/scenarios"
 )
 
 // Release is a version of a third-party registry that runs instead of muster's node.
@@ -29,7 +29,7 @@ type Release struct {
 func (r Release) String() string { return r.Facts().Name + "@" + r.Version }
 
 // tuning returns the tuning of a node.
-func (r Release) tuning(d scenarios.Deployment, node string) registries.Tuning {
+func (r Release) tuning(d execution.Deployment, node string) registries.Tuning {
 	tuning := stage.Tuning(d, node, false)
 	tuning.Version = r.Version
 	return tuning
@@ -116,7 +116,7 @@ func (r *Release) java() bool { return r != nil && r.Facts().Java }
 
 // prepareNodes creates the processes of another registry's nodes and starts polling their state. Spare nodes cannot be
 // started.
-func (s *Stage) prepareNodes(ctx context.Context, d scenarios.Deployment, names, spares []string) error {
+func (s *Stage) prepareNodes(ctx context.Context, d execution.Deployment, names, spares []string) error {
 	release := *s.options.Release
 	var members []registries.Member
 	for _, name := range names {
@@ -152,7 +152,7 @@ func (s *Stage) prepareNodes(ctx context.Context, d scenarios.Deployment, names,
 const maxSettling = 2 * time.Minute
 
 // settle waits for registries.Effect.Settling. A single node has no peers to settle with.
-func (s *Stage) settle(ctx context.Context, d scenarios.Deployment) error {
+func (s *Stage) settle(ctx context.Context, d execution.Deployment) error {
 	if d.Cluster.Nodes == 1 {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
@@ -91,7 +92,7 @@ func TestAFaultLastsUntilNodesServeAgain(t *testing.T) {
 	node := w.process(t, "ready-then-sleep")
 	stage.processes["n1"] = node
 	require.NoError(t, node.start())
-	for number, injection := range []scenarios.Injection{
+	for number, injection := range []execution.Injection{
 		{Kind: run.KindKill}, {Kind: run.KindRestart, Undone: []int{1}},
 	} {
 		injection.Number, injection.Machines = number+1, []string{"n1"}

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"muster/scenarios"
+	"muster/internal/runner/execution"
 )
 
 // relay forwards the frames of shaped links, and delays, duplicates or drops them. It needs no optional kernel feature.
@@ -62,7 +62,7 @@ func (n *namespaces) newRelay() (*relay, error) {
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%w: opening a raw socket: %w", scenarios.ErrUnsupported, err)
+		return nil, fmt.Errorf("%w: opening a raw socket: %w", execution.ErrUnsupported, err)
 	}
 	r.timer = time.AfterFunc(time.Hour, r.release)
 	r.done.Go(r.listen)
@@ -96,7 +96,7 @@ func listenTo(name string) (*os.File, error) {
 }
 
 // degrade replaces the set of shaped links.
-func (r *relay) degrade(n *namespaces, links map[scenarios.Link]shape) {
+func (r *relay) degrade(n *namespaces, links map[execution.Link]shape) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	clear(r.links)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim/network"
 )
 
@@ -47,7 +47,7 @@ func TestAHalfOpenCutBlocksOnlyTheConnectionsOfItsSender(t *testing.T) {
 	earlierClient, earlierServer, err := connect("n2", "n1", long)
 	require.NoError(t, err)
 
-	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{{From: "n1", To: "n2"}: {isHalfOpen: true}}))
+	require.NoError(t, n.shape(t.Context(), map[execution.Link]shape{{From: "n1", To: "n2"}: {isHalfOpen: true}}))
 	require.False(t, delivers(client, server, short))
 	_, _, err = connect("n1", "n2", short)
 	require.Error(t, err)
@@ -97,16 +97,16 @@ func TestRelay(t *testing.T) {
 		return time.Since(began)
 	}
 	echo(1 << 20)
-	link := scenarios.Link{From: "n1", To: "n2"}
+	link := execution.Link{From: "n1", To: "n2"}
 	const delay = 40 * time.Millisecond
-	require.NoError(t, n.shape(t.Context(), map[scenarios.Link]shape{
+	require.NoError(t, n.shape(t.Context(), map[execution.Link]shape{
 		link: {Link: network.Link{Latency: network.Latency{Min: delay}, Duplicate: 0.1}},
 	}))
 	require.GreaterOrEqual(t, echo(1<<20), 2*delay, "it connects, and sends")
 	counted := n.traffic()
 	require.True(t, counted.evidence(run.KindSlowLink).HadEffect)
 
-	require.NoError(t, n.cut(t.Context(), []scenarios.Link{link}))
+	require.NoError(t, n.cut(t.Context(), []execution.Link{link}))
 	require.NoError(t, n.shape(t.Context(), nil))
 	require.Equal(t, sinkAddress, n.arp[link], "it is cut, whatever else it was")
 	require.NoError(t, n.cut(t.Context(), nil))

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
@@ -80,9 +81,9 @@ func lines(t *testing.T, records []model.Record) []string {
 var addresses = regexp.MustCompile(`(127\.\d+\.\d+\.\d+|10\.0\.0\.\d+)(:\d+)?`)
 
 // historyOn runs the script on a stage and returns its history without times and addresses.
-func historyOn(t testing.TB, stage scenarios.Stage, scenario scenarios.Scenario) []model.Record {
+func historyOn(t testing.TB, stage execution.Stage, scenario scenarios.Scenario) []model.Record {
 	folder := run.Folder(t.TempDir())
-	_, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
+	_, err := execution.Drive(t.Context(), stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, errors.Join(err, stage.Close()))
 	history, err := folder.ReadHistory()
 	require.NoError(t, err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -23,7 +24,7 @@ func TestRunsThatTheirClusterCannotHaveDoNotStart(t *testing.T) {
 	} {
 		stage, scenario := newStage(Options{Programs: programsForTest(t), Loopback: true}), brief()
 		scenario.Cluster = cluster
-		_, err := scenarios.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
+		_, err := execution.Drive(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 		require.NoError(t, stage.Close())
 		require.Error(t, err)
 		require.Regexp(t, says, err.Error())

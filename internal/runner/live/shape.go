@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/scenarios"
+	"muster/internal/runner/execution"
 	"muster/sim/network"
 )
 
@@ -62,7 +62,7 @@ func (w *shapedLink) pass(now time.Time, bytes int, counts *traffic) []time.Time
 }
 
 // shape routes the given links through the relay.
-func (n *namespaces) shape(ctx context.Context, links map[scenarios.Link]shape) (err error) {
+func (n *namespaces) shape(ctx context.Context, links map[execution.Link]shape) (err error) {
 	if n.relay == nil && len(links) > 0 {
 		if n.relay, err = n.newRelay(); err != nil {
 			return err
@@ -94,7 +94,7 @@ func (n *namespaces) traffic() traffic {
 const resetNeeds = "resetting connections needs ss -K (iproute2) and a kernel with CONFIG_INET_DIAG_DESTROY"
 
 // reset destroys, for each directed link, the sender's sockets that are connected to the receiver.
-func (n *namespaces) reset(ctx context.Context, links []scenarios.Link) (int, error) {
+func (n *namespaces) reset(ctx context.Context, links []execution.Link) (int, error) {
 	destroyed := 0
 	for _, link := range links {
 		command := exec.CommandContext(ctx, "ip", "netns", "exec", n.space(link.From),
@@ -102,7 +102,7 @@ func (n *namespaces) reset(ctx context.Context, links []scenarios.Link) (int, er
 		output, err := command.CombinedOutput()
 		// Without kernel support, ss prints an error but exits with 0.
 		if err != nil || strings.Contains(string(output), "RTNETLINK answers") {
-			return destroyed, fmt.Errorf("%w: %s", scenarios.ErrUnsupported, resetNeeds)
+			return destroyed, fmt.Errorf("%w: %s", execution.ErrUnsupported, resetNeeds)
 		}
 		destroyed += socketsIn(string(output))
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
@@ -55,7 +56,7 @@ type Stage struct {
 	// mark tags the stage's processes and networks for clean-up. Its folder holds the nodes' data.
 	mark     *leftovers.Mark
 	folder   run.Folder
-	recorder *scenarios.Recorder
+	recorder *execution.Recorder
 	stopwatch
 	processes map[string]*process
 	// workloads are the machines that muster's clients run on, and applications those of the providers and consumers.
@@ -67,12 +68,12 @@ type Stage struct {
 	// asNacos is set if the nodes behave as Nacos, and so have its weaknesses.
 	asNacos bool
 	// inForce lists the faults that have not been undone. injected holds all injected faults by number.
-	inForce  []scenarios.Injection
+	inForce  []execution.Injection
 	injected map[int]*injected
 	// operations lists the routine operations so far. They are no faults, so they are not among those.
-	operations []scenarios.Injection
+	operations []execution.Injection
 	// distances lists the links between zones.
-	distances []scenarios.Distance
+	distances []execution.Distance
 	// members lists the addresses of the current members. disks holds the mounted disks by machine.
 	members []string
 	disks   map[string]disk
@@ -105,7 +106,7 @@ func (s *Stage) Name() string { return scenarios.StageLive }
 
 // Boot starts the nodes, waits until each accepts connections, and starts the workload.
 func (s *Stage) Boot(
-	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+	ctx context.Context, deployment execution.Deployment, recorder *execution.Recorder,
 ) ([]run.Machine, error) {
 	names := make([]string, deployment.Cluster.Nodes+deployment.Cluster.Spares)
 	for i := range names {
@@ -130,7 +131,7 @@ func (s *Stage) Boot(
 	}
 	if _, shared := s.host.(*loopback); shared && slices.ContainsFunc(deployment.Load.Scripted, model.Scripted.Sends) {
 		return nil, fmt.Errorf("live stage: %w: a script's send can make a node contact any address, so it needs "+
-			"network namespaces", scenarios.ErrUnsupported)
+			"network namespaces", execution.ErrUnsupported)
 	}
 	s.recorder, s.began = recorder, time.Now()
 	recorder.Hide(s.secrets(deployment))
@@ -183,7 +184,7 @@ func (s *Stage) Boot(
 }
 
 // startNodes prepares all nodes, starts all but the spares, and waits until they are ready.
-func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment, names []string) error {
+func (s *Stage) startNodes(ctx context.Context, deployment execution.Deployment, names []string) error {
 	for _, name := range names {
 		if err := s.writeMembers(name); err != nil {
 			return err
@@ -235,7 +236,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment scenarios.Deployment,
 
 // startWorkload starts the clients of one machine. urls lists the nodes as NAME=URL.
 func (s *Stage) startWorkload(
-	deployment scenarios.Deployment, clients run.Machine, urls []string, applications []run.Machine,
+	deployment execution.Deployment, clients run.Machine, urls []string, applications []run.Machine,
 ) error {
 	arguments, err := deployment.WorkloadArguments(clients, urls)
 	if err != nil {
@@ -251,7 +252,7 @@ func (s *Stage) startWorkload(
 }
 
 // newWorkload returns a process of muster's clients, not yet started.
-func (s *Stage) newWorkload(deployment scenarios.Deployment, machine string, arguments []string) *process {
+func (s *Stage) newWorkload(deployment execution.Deployment, machine string, arguments []string) *process {
 	if !s.system.Can.SpeakNacos {
 		arguments = append(arguments, "--registry", s.system.Server.Name)
 	}
@@ -273,7 +274,7 @@ func namesOf(machines []run.Machine) []string {
 }
 
 // nodeArguments returns a node's command line, including the flags that the planned faults need.
-func (s *Stage) nodeArguments(name string, deployment scenarios.Deployment) []string {
+func (s *Stage) nodeArguments(name string, deployment execution.Deployment) []string {
 	node := stage.Node{
 		Name: name, Address: s.host.address(name), Members: s.members, Data: s.dataFolder(name),
 		MembersFile: s.membersFile(name), FailpointsFile: s.failpointsFile(name), AccountsFile: s.accountsFile(),
@@ -301,7 +302,7 @@ func inherited() []string {
 
 // secrets returns what the user's own programs may repeat, besides the secrets of applications: those of a system file,
 // and the environment that they inherit.
-func (s *Stage) secrets(d scenarios.Deployment) (secrets []secret.Secret) {
+func (s *Stage) secrets(d execution.Deployment) (secrets []secret.Secret) {
 	hasUsersPrograms := d.Applications.Provider+d.Applications.Consumer+s.options.Node+s.options.Next != ""
 	for _, given := range []*Release{s.options.Release, s.options.NextRelease} {
 		if given != nil {
@@ -358,7 +359,7 @@ func (s *Stage) Delay() time.Duration {
 }
 
 // Finish shuts down all programs. The clients go first, so that their pending operations are recorded.
-func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
+func (s *Stage) Finish(ctx context.Context) (execution.Ending, error) {
 	s.news.release()
 	host := s.load.end()
 	for _, injection := range s.inForce {
@@ -394,7 +395,7 @@ func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
 		spent += s.processes[name].spent()
 		failed = append(failed, s.keepServerLogs(s.processes[name]))
 	}
-	said := scenarios.Ending{
+	said := execution.Ending{
 		Guests:   guests,
 		Versions: stage.Versions(),
 		Options:  map[string]string{"network": s.host.describe()},

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/internal/runner/target"
@@ -59,7 +60,7 @@ type Target struct {
 	// data says where the clients write. entry is its note in the journal, or nil.
 	data     target.Data
 	entry    *target.JournalEntry
-	recorder *scenarios.Recorder
+	recorder *execution.Recorder
 	stopwatch
 	clients *process
 	news    news
@@ -99,7 +100,7 @@ func (t *Target) Name() string { return scenarios.StageLive }
 
 // Boot starts the workload.
 func (t *Target) Boot(
-	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+	ctx context.Context, deployment execution.Deployment, recorder *execution.Recorder,
 ) ([]run.Machine, error) {
 	if deployment.Cluster.Nodes != len(t.data.URLs) {
 		return nil, fmt.Errorf("live stage: the scenario has %d nodes, but the target has %d",
@@ -206,16 +207,16 @@ func (t *Target) Advance(ctx context.Context, until time.Duration) error {
 	return wait(ctx, until-t.Now())
 }
 
-// Inject returns scenarios.ErrUnsupported: a target must not be harmed.
-func (t *Target) Inject(context.Context, scenarios.Injection) (time.Duration, error) {
-	return 0, fmt.Errorf("%w: faults are never injected into an existing cluster", scenarios.ErrUnsupported)
+// Inject returns execution.ErrUnsupported: a target must not be harmed.
+func (t *Target) Inject(context.Context, execution.Injection) (time.Duration, error) {
+	return 0, fmt.Errorf("%w: faults are never injected into an existing cluster", execution.ErrUnsupported)
 }
 
 // Toggle does nothing, since no fault is injected.
 func (t *Target) Toggle(context.Context, int, bool) error { return nil }
 
 // Evidence reports that nothing was injected.
-func (t *Target) Evidence(int) scenarios.Evidence { return scenarios.Evidence{Text: "not injected"} }
+func (t *Target) Evidence(int) execution.Evidence { return execution.Evidence{Text: "not injected"} }
 
 // Clocks returns nil: the clocks of a target cannot be read.
 func (t *Target) Clocks() []run.ClockSample { return nil }
@@ -230,10 +231,10 @@ func (t *Target) EndClients() error {
 
 // Finish ends the workload and empties the run's namespace. Close reports if that has failed, so that the run is still
 // judged in full.
-func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
+func (t *Target) Finish(ctx context.Context) (execution.Ending, error) {
 	t.news.release()
 	if t.clients == nil {
-		return scenarios.Ending{}, nil
+		return execution.Ending{}, nil
 	}
 	ended := t.EndClients()
 	host, spent := t.load.end(), t.clients.spent()
@@ -252,7 +253,7 @@ func (t *Target) Finish(ctx context.Context) (scenarios.Ending, error) {
 	if t.uncleaned != nil {
 		options[optionUncleaned] = t.uncleaned.Error()
 	}
-	return scenarios.Ending{
+	return execution.Ending{
 		Guests:     guests,
 		Versions:   versions,
 		Options:    options,

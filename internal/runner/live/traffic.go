@@ -3,8 +3,8 @@ package live
 import (
 	"fmt"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // traffic holds the packet counters of shaped links.
@@ -21,21 +21,21 @@ func (t traffic) since(before traffic) traffic {
 }
 
 // evidence describes the counters that matter for a kind of link fault.
-func (t traffic) evidence(kind run.Kind) scenarios.Evidence {
+func (t traffic) evidence(kind run.Kind) execution.Evidence {
 	switch kind.Effects() {
 	case run.BlocksPackets:
-		return scenarios.Evidence{
+		return execution.Evidence{
 			HadEffect: t.blocked > 0, Text: fmt.Sprintf("%d packets dropped, %d went through", t.blocked, t.sent),
 		}
 	case run.LimitsBandwidth:
-		return scenarios.Evidence{
+		return execution.Evidence{
 			HadEffect: t.waited > 0,
 			Text:      fmt.Sprintf("packets had to wait %d times, %d went through", t.waited, t.sent),
 		}
 	case run.LosesPackets:
-		return scenarios.Evidence{
+		return execution.Evidence{
 			HadEffect: t.lost > 0, Text: fmt.Sprintf("%d packets lost, %d went through", t.lost, t.sent),
 		}
 	}
-	return scenarios.Evidence{HadEffect: t.sent > 0, Text: fmt.Sprintf("%d packets sent over degraded links", t.sent)}
+	return execution.Evidence{HadEffect: t.sent > 0, Text: fmt.Sprintf("%d packets sent over degraded links", t.sent)}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/model/run"
 	"muster/scenarios"
@@ -15,7 +16,7 @@ import (
 func TestTrafficOnBadLinksIsEvidence(t *testing.T) {
 	counted := traffic{sent: 17, waited: 20, lost: 3}
 	require.Equal(t, traffic{sent: 2, waited: 1}, counted.since(traffic{sent: 15, waited: 19, lost: 3}))
-	for kind, want := range map[run.Kind]scenarios.Evidence{
+	for kind, want := range map[run.Kind]execution.Evidence{
 		run.KindNarrowLink: {HadEffect: true, Text: "packets had to wait 20 times, 17 went through"},
 		run.KindLossyLink:  {HadEffect: true, Text: "3 packets lost, 17 went through"},
 		run.KindSlowLink:   {HadEffect: true, Text: "17 packets sent over degraded links"},
@@ -46,7 +47,7 @@ func TestPacketsOnDegradedLinks(t *testing.T) {
 	for _, kind := range run.Kinds() {
 		if kind.Has(run.DegradesLinks) && Cannot(kind) == "" {
 			var link shapedLink
-			require.NoError(t, stage.DegradeLink(&link.Link, scenarios.Injection{Kind: kind, Parameters: parameters}))
+			require.NoError(t, stage.DegradeLink(&link.Link, execution.Injection{Kind: kind, Parameters: parameters}))
 			require.Equal(t, arrivals[kind.Effects()], link.pass(now, 500, new(traffic)), kind)
 		}
 	}
@@ -61,8 +62,8 @@ func TestEffectsWithoutAnImplementationAreRefused(t *testing.T) {
 	s := newStage(Options{})
 	s.host = &loopback{}
 	s.processes["n1"] = &process{name: "n1"}
-	_, err := s.Inject(t.Context(), scenarios.Injection{Kind: run.KindOutage, Machines: []string{"n1"}})
-	require.ErrorIs(t, err, scenarios.ErrUnsupported)
+	_, err := s.Inject(t.Context(), execution.Injection{Kind: run.KindOutage, Machines: []string{"n1"}})
+	require.ErrorIs(t, err, execution.ErrUnsupported)
 }
 
 func TestParseProcStat(t *testing.T) {

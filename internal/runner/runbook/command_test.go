@@ -10,10 +10,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/model/secret"
 	"muster/registries/leftovers"
-	"muster/scenarios"
 )
 
 func script(t *testing.T, text string, arguments ...string) Command {
@@ -108,7 +108,7 @@ func TestACommandShowsTheVariablesThatAreNoSecrets(t *testing.T) {
 func TestACommandShowsItsPlaceholders(t *testing.T) {
 	f, err := read(t, pausing(`[env, 'NODE={node}', 'KEY=made-up', curl, -s, '{address}/x', -d, 'made-up={port}']`))
 	require.NoError(t, err)
-	actions := (&Injector{File: f}).actions(scenarios.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
+	actions := (&Injector{File: f}).actions(execution.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
 	require.Equal(t, run.CommandLine("env", "NODE=one", "KEY=…", "curl", "-s", "a:1/x", "-d", "…1"),
 		actions[0].run.String())
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -98,7 +99,7 @@ func TestPlaceholders(t *testing.T) {
 	} {
 		f, err := read(t, pausing(command))
 		require.NoError(t, err)
-		actions := (&Injector{File: f}).actions(scenarios.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
+		actions := (&Injector{File: f}).actions(execution.Injection{Kind: run.KindPause, Machines: []string{"n1"}})
 		require.Len(t, actions, 1)
 		require.Equal(t, want, actions[0].run.Arguments)
 	}
@@ -153,7 +154,7 @@ func FuzzRead(f *testing.F) {
 		for kind, e := range file.Faults {
 			for _, n := range file.Nodes {
 				written := slices.Concat(e.Run, e.Undo)
-				for i, argument := range written.expand(valuesOf(scenarios.Injection{Kind: kind}, n, n)) {
+				for i, argument := range written.expand(valuesOf(execution.Injection{Kind: kind}, n, n)) {
 					if argument != written[i] && !strings.ContainsAny(written[i], "$") &&
 						!strings.Contains(written[i], "{{") {
 						require.Regexp(t, plainWord, argument)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -28,7 +29,7 @@ type Injector struct {
 	Journal *Journal
 
 	// injected holds the steps so far, by number.
-	injected map[int]scenarios.Injection
+	injected map[int]execution.Injection
 	mutex    sync.Mutex
 	pending  []*action
 }
@@ -41,9 +42,9 @@ type action struct {
 }
 
 // Inject runs the commands of a step of a plan that the file covers. Even if it fails, UndoAll must be called.
-func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) error {
+func (in *Injector) Inject(ctx context.Context, injection execution.Injection) error {
 	if in.injected == nil {
-		in.injected = map[int]scenarios.Injection{}
+		in.injected = map[int]execution.Injection{}
 	}
 	in.injected[injection.Number] = injection
 	if injection.Kind.Has(run.HealsNetwork) && injection.Undoes != "" {
@@ -51,7 +52,7 @@ func (in *Injector) Inject(ctx context.Context, injection scenarios.Injection) e
 	}
 	in.handOver(injection)
 	ends := func(a *action) bool {
-		isKept := slices.ContainsFunc(injection.Kept, func(k scenarios.Injection) bool { return k.Number == a.number })
+		isKept := slices.ContainsFunc(injection.Kept, func(k execution.Injection) bool { return k.Number == a.number })
 		return !isKept && slices.Contains(injection.Kind.Undoes(), a.kind) &&
 			(injection.Kind.Has(run.HealsNetwork) || slices.Contains(injection.Machines, a.run.Machine))
 	}
@@ -103,7 +104,7 @@ func (in *Injector) isDown(node string) bool {
 
 // handOver leaves an undo command of the faults that a step undoes to a kept fault, if it would end that one too: the
 // kept fault has the same undo command, or keeps the node down.
-func (in *Injector) handOver(step scenarios.Injection) {
+func (in *Injector) handOver(step execution.Injection) {
 	for _, a := range in.pending {
 		if !slices.Contains(step.Undone, a.number) {
 			continue
@@ -131,7 +132,7 @@ func (in *Injector) Toggle(ctx context.Context, number int, active bool) error {
 
 // heal undoes the network faults with some numbers, and keeps all others.
 func (in *Injector) heal(numbers []int) error {
-	step := scenarios.Injection{Kind: run.KindHeal, Undone: numbers}
+	step := execution.Injection{Kind: run.KindHeal, Undone: numbers}
 	for _, a := range in.pending {
 		if !slices.Contains(numbers, a.number) {
 			step.Kept = append(step.Kept, in.injected[a.number])
@@ -169,7 +170,7 @@ func (in *Injector) undo(selects func(*action) bool) error {
 }
 
 // actions returns a step's commands: one for each node, or for each directed link if the command names a peer.
-func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
+func (in *Injector) actions(injection execution.Injection) (actions []*action) {
 	nodes := map[string]Node{}
 	for i, n := range in.File.Nodes {
 		nodes[scenarios.NodeName(i+1)] = n
@@ -179,7 +180,7 @@ func (in *Injector) actions(injection scenarios.Injection) (actions []*action) {
 	if !e.Run.usesPeer() {
 		links = nil
 		for _, machine := range injection.Machines {
-			links = append(links, scenarios.Link{From: machine, To: machine})
+			links = append(links, execution.Link{From: machine, To: machine})
 		}
 	}
 	for _, link := range links {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 const someFaults = `
@@ -50,14 +50,14 @@ func newBench(t *testing.T) *bench {
 	return b
 }
 
-func (b *bench) inject(injection scenarios.Injection) error {
+func (b *bench) inject(injection execution.Injection) error {
 	b.steps++
 	injection.Number = b.steps
 	return b.Inject(b.t.Context(), injection)
 }
 
-func on(kind run.Kind, machines ...string) scenarios.Injection {
-	return scenarios.Injection{Kind: kind, Machines: machines}
+func on(kind run.Kind, machines ...string) execution.Injection {
+	return execution.Injection{Kind: kind, Machines: machines}
 }
 
 // journaled returns the commands in the journal's file.
@@ -71,15 +71,15 @@ func (b *bench) journaled() (commands []string) {
 }
 
 func TestStepsRunTheirCommands(t *testing.T) {
-	cut := scenarios.Injection{
-		Kind: run.KindCut, Links: []scenarios.Link{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}},
+	cut := execution.Injection{
+		Kind: run.KindCut, Links: []execution.Link{{From: "n1", To: "n2"}, {From: "n1", To: "n3"}},
 	}
 	cut.Rejects = true
 	lossy := on(run.KindLossyLink, "n1", "n2", "clients")
 	lossy.Share = 0.07
 	b := newBench(t)
 	for _, c := range []struct {
-		step      scenarios.Injection
+		step      execution.Injection
 		ran, left []string
 	}{
 		{on(run.KindKill, "n1", "n2"), []string{"kill one", "kill two"}, []string{"start two", "start one"}},
@@ -117,8 +117,8 @@ func TestNoCommandMeetsANodeThatIsDown(t *testing.T) {
 
 func TestToggle(t *testing.T) {
 	b := newBench(t)
-	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindCut,
-		Links: []scenarios.Link{{From: "n2", To: "n1"}}}))
+	require.NoError(t, b.inject(execution.Injection{Kind: run.KindCut,
+		Links: []execution.Link{{From: "n2", To: "n1"}}}))
 	for _, there := range []bool{false, true, false} {
 		require.NoError(t, b.Toggle(t.Context(), 1, there))
 	}
@@ -128,7 +128,7 @@ func TestToggle(t *testing.T) {
 
 func TestACutThatFlapsLiftsNoOther(t *testing.T) {
 	b := newBench(t)
-	cut := scenarios.Injection{Kind: run.KindCut, Links: []scenarios.Link{{From: "n2", To: "n1"}}}
+	cut := execution.Injection{Kind: run.KindCut, Links: []execution.Link{{From: "n2", To: "n1"}}}
 	require.NoError(t, b.inject(cut))
 	require.NoError(t, b.inject(cut))
 	require.NoError(t, b.Toggle(t.Context(), 2, false))
@@ -220,9 +220,9 @@ func TestAbandoned(t *testing.T) {
 
 func TestAStepThatUndoesOneFaultLeavesTheOthers(t *testing.T) {
 	b := newBench(t)
-	cut := func(peers ...string) (injection scenarios.Injection) {
+	cut := func(peers ...string) (injection execution.Injection) {
 		for _, peer := range peers {
-			injection.Links = append(injection.Links, scenarios.Link{From: "n1", To: peer})
+			injection.Links = append(injection.Links, execution.Link{From: "n1", To: peer})
 		}
 		injection.Kind = run.KindCut
 		return injection
@@ -231,10 +231,10 @@ func TestAStepThatUndoesOneFaultLeavesTheOthers(t *testing.T) {
 	require.NoError(t, b.inject(cut("n3")))
 	pending := b.journaled() // the latest first
 	b.ran = nil
-	require.NoError(t, b.inject(scenarios.Injection{
-		Kind: run.KindHeal, Undone: []int{1}, Kept: []scenarios.Injection{{Number: 2}},
+	require.NoError(t, b.inject(execution.Injection{
+		Kind: run.KindHeal, Undone: []int{1}, Kept: []execution.Injection{{Number: 2}},
 	}))
 	require.Equal(t, pending[2:], b.ran, "the link to n3 belongs to both cuts")
-	require.NoError(t, b.inject(scenarios.Injection{Kind: run.KindHeal, Undone: []int{2}}))
+	require.NoError(t, b.inject(execution.Injection{Kind: run.KindHeal, Undone: []int{2}}))
 	require.ElementsMatch(t, pending, b.ran)
 }

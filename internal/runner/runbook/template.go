@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/document"
 	"muster/model/run"
 	"muster/model/secret"
 	"muster/model/spelling"
-	"muster/scenarios"
 )
 
 // template is a program and its arguments, with placeholders such as {node}.
@@ -69,7 +69,7 @@ func peerValues(n Node) map[string]string {
 }
 
 // valuesOf returns the placeholders that a fault's commands may use, with their values for one node or link.
-func valuesOf(injection scenarios.Injection, node, peer Node) map[string]string {
+func valuesOf(injection execution.Injection, node, peer Node) map[string]string {
 	values := nodeValues(node)
 	if injection.Kind.Family() == run.NetworkFamily {
 		maps.Copy(values, peerValues(peer))
@@ -129,7 +129,7 @@ const scriptHint = `pass it as an argument of its own, as in ["sh", "-c", "stop 
 
 // check validates the template at a path of a file, as a command of a kind.
 func (t template) check(d *document.Document, path string, kind run.Kind) {
-	known := slices.Sorted(maps.Keys(valuesOf(scenarios.Injection{Kind: kind}, Node{}, Node{})))
+	known := slices.Sorted(maps.Keys(valuesOf(execution.Injection{Kind: kind}, Node{}, Node{})))
 	for i, argument := range t {
 		at, names := fmt.Sprintf("%s[%d]", path, i), placeholders(argument)
 		unknown := slices.IndexFunc(names, func(name string) bool { return !slices.Contains(known, name) })

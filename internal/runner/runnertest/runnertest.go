@@ -12,6 +12,7 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
@@ -32,7 +33,7 @@ type Stage struct {
 	Hash string
 
 	seed     uint64
-	recorder *scenarios.Recorder
+	recorder *execution.Recorder
 	now      time.Duration
 }
 
@@ -40,7 +41,7 @@ type Stage struct {
 func (s *Stage) Name() string { return scenarios.StageSimulated }
 
 // Boot returns the node.
-func (s *Stage) Boot(_ context.Context, d scenarios.Deployment, recorder *scenarios.Recorder) ([]run.Machine, error) {
+func (s *Stage) Boot(_ context.Context, d execution.Deployment, recorder *execution.Recorder) ([]run.Machine, error) {
 	s.seed, s.recorder = d.Seed, recorder
 	return []run.Machine{{Name: "n1", Address: "10.0.0.1:8848", Role: "node"}}, nil
 }
@@ -67,19 +68,19 @@ func (s *Stage) Now() time.Duration { return s.now }
 func (s *Stage) Toggle(context.Context, int, bool) error { return nil }
 
 // Inject does nothing.
-func (s *Stage) Inject(context.Context, scenarios.Injection) (time.Duration, error) {
+func (s *Stage) Inject(context.Context, execution.Injection) (time.Duration, error) {
 	return s.now, nil
 }
 
 // Evidence reports that the fault had no effect.
-func (s *Stage) Evidence(int) scenarios.Evidence { return scenarios.Evidence{} }
+func (s *Stage) Evidence(int) execution.Evidence { return execution.Evidence{} }
 
 // Clocks returns nil.
 func (s *Stage) Clocks() []run.ClockSample { return nil }
 
 // Finish returns Hash.
-func (s *Stage) Finish(context.Context) (scenarios.Ending, error) {
-	return scenarios.Ending{TraceHash: s.Hash}, nil
+func (s *Stage) Finish(context.Context) (execution.Ending, error) {
+	return execution.Ending{TraceHash: s.Hash}, nil
 }
 
 // Close returns CloseFails.
@@ -88,7 +89,7 @@ func (s *Stage) Close() error { return s.CloseFails }
 // System returns a system that gets each stage from next. It counts every finished run as its own.
 func System(next func() *Stage) *open.System {
 	return &open.System{
-		NewStage: func(simulated.Options) scenarios.Stage { return next() },
+		NewStage: func(simulated.Options) execution.Stage { return next() },
 		Made:     func(context.Context, run.Run, scenarios.Job, simulated.Options) bool { return true },
 	}
 }

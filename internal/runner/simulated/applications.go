@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"muster/checker/applications"
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -51,7 +51,7 @@ func (p *Programs) applicationGuests() (guests []run.Guest) {
 }
 
 // bootApplications gives each provider and consumer a machine with its program and files, which does not run yet.
-func (s *Stage) bootApplications(d scenarios.Deployment, nodes []run.Machine) ([]run.Machine, error) {
+func (s *Stage) bootApplications(d execution.Deployment, nodes []run.Machine) ([]run.Machine, error) {
 	s.applicationFiles = applications.HashOfFiles(d.Applications)
 	machines, members := d.ApplicationMachines(), nodes[:d.Cluster.Nodes]
 	for i := range machines {
@@ -81,7 +81,7 @@ func (s *Stage) bootApplications(d scenarios.Deployment, nodes []run.Machine) ([
 
 // applicationOn returns the program of an application's machine, and what it starts with.
 func (s *Stage) applicationOn(
-	d scenarios.Deployment, m run.Machine, place applications.Place, nodes []run.Machine,
+	d execution.Deployment, m run.Machine, place applications.Place, nodes []run.Machine,
 ) (program sim.Program, l launch, err error) {
 	if d.CommandOf(m) == "" {
 		l.arguments, err = d.StandInArguments(m, s.urls(d, nodes))

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/scenarios"
 	"muster/sim"
 )
@@ -22,7 +23,7 @@ func (p *Programs) BootNodes(
 	if s.world, err = sim.New(sim.Options{Seed: seed}); err != nil {
 		return nil, nil, err
 	}
-	nodes, err := s.bootNodes(scenarios.Deployment{Seed: seed, Cluster: cluster})
+	nodes, err := s.bootNodes(execution.Deployment{Seed: seed, Cluster: cluster})
 	if err == nil {
 		err = s.Advance(ctx, age)
 	}

@@ -3,18 +3,18 @@ package simulated
 import (
 	"slices"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
 	"muster/model/secret"
-	"muster/scenarios"
 )
 
 // forGuests is the reason for the environment of simulated machines.
 const forGuests = "simulated machines have this environment"
 
 // Changes returns what Boot gives the nodes, besides what the deployment asks for.
-func (s *Stage) Changes(d scenarios.Deployment) []run.Change {
+func (s *Stage) Changes(d execution.Deployment) []run.Change {
 	server := s.programs.nodes()
 	if server.system.Server.Is(system.AnyNode) {
 		return append(stage.Variables(s.programs.registry.Env, nil, forGuests), stage.Insecure())

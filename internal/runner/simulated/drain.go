@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/machine"
 )
@@ -28,7 +28,7 @@ const (
 // drain kills the clients in a continuation of the stage's world, and samples the members until enough returns true or
 // all timeouts are over. It returns the last sample.
 func (s *Stage) drain(
-	ctx context.Context, world *sim.World, deployment scenarios.Deployment, enough func(*run.Drain) bool,
+	ctx context.Context, world *sim.World, deployment execution.Deployment, enough func(*run.Drain) bool,
 ) (drain *run.Drain, err error) {
 	if len(s.members) > 0 {
 		deployment.Cluster.Nodes = len(s.members)
@@ -69,7 +69,7 @@ func (s *Stage) drain(
 
 // idleUsage returns the usage of a deployment's nodes in a new cluster without clients. It does not depend on the run's
 // seed, so runs share it.
-func (p *Programs) idleUsage(ctx context.Context, d scenarios.Deployment) (usage []run.Resources, err error) {
+func (p *Programs) idleUsage(ctx context.Context, d execution.Deployment) (usage []run.Resources, err error) {
 	d.Cluster.Spares = 0
 	d.Cluster.StartWithin = 0
 	key, err := json.Marshal([]any{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -48,14 +49,14 @@ func TestAFaultChangesExactlyItsLinksUntilTheHeal(t *testing.T) {
 			case "":
 				sides, want = sides[:1], []string{"ab", "ac", "ba", "ca"}
 			}
-			fault, err := scenarios.InjectionOn(kind, sides, names, 1, 1)
+			fault, err := execution.InjectionOn(kind, sides, names, 1, 1)
 			require.NoError(t, err)
 			fault.Parameters = scenarios.Parameters{Share: 0.5, Delay: time.Second, Rate: 1000}
 			stage := simulated.On(world)
 			_, err = stage.Inject(t.Context(), fault)
 			require.NoError(t, err)
 			require.Equal(t, want, changedLinks(world))
-			_, err = stage.Inject(t.Context(), scenarios.Injection{Number: 2, Kind: run.KindHeal})
+			_, err = stage.Inject(t.Context(), execution.Injection{Number: 2, Kind: run.KindHeal})
 			require.NoError(t, err)
 			require.Empty(t, changedLinks(world))
 		})
@@ -69,6 +70,6 @@ func TestEffectsWithoutAnImplementationAreRefused(t *testing.T) {
 	defer world.Close()
 	_, err = world.Join("a")
 	require.NoError(t, err)
-	_, err = simulated.On(world).Inject(t.Context(), scenarios.Injection{Kind: run.KindOutage, Machines: []string{"a"}})
-	require.ErrorIs(t, err, scenarios.ErrUnsupported)
+	_, err = simulated.On(world).Inject(t.Context(), execution.Injection{Kind: run.KindOutage, Machines: []string{"a"}})
+	require.ErrorIs(t, err, execution.ErrUnsupported)
 }

@@ -5,21 +5,21 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/network"
 )
 
 // Evidence returns the effect of a fault so far.
-func (s *Stage) Evidence(number int) scenarios.Evidence {
+func (s *Stage) Evidence(number int) execution.Evidence {
 	now, known := s.injected[number]
 	if !known {
-		return scenarios.Evidence{Text: "not injected"}
+		return execution.Evidence{Text: "not injected"}
 	}
 	fault := now.injection
-	evidence := scenarios.Evidence{
+	evidence := execution.Evidence{
 		HadEffect: now.ran > 0, Text: fmt.Sprintf("%d of %d programs were running", now.ran, len(fault.Machines)),
 	}
 	switch count, what := s.count(now); {
@@ -42,7 +42,7 @@ func (s *Stage) Evidence(number int) scenarios.Evidence {
 		}
 	case what != "":
 		count -= now.countBefore
-		evidence = scenarios.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
+		evidence = execution.Evidence{HadEffect: count > 0, Text: fmt.Sprintf("%d %s", count, what)}
 		if until := s.backlogUntil(fault); count > 0 && until > s.world.Now()+shortBacklog {
 			evidence.Until = until
 		}
@@ -80,7 +80,7 @@ type counters struct {
 }
 
 // raisedBy returns the counter that shows a fault's effect, and what it counts.
-func (c counters) raisedBy(fault scenarios.Injection) (count uint64, what string) {
+func (c counters) raisedBy(fault execution.Injection) (count uint64, what string) {
 	if fault.Rejects {
 		return c.link.Rejected, "packets answered with a reset"
 	}
@@ -127,7 +127,7 @@ func (c counters) raisedBy(fault scenarios.Injection) (count uint64, what string
 const shortBacklog = 10 * time.Second
 
 // backlogUntil returns until when the delays of packets or syncs that a fault has begun can last.
-func (s *Stage) backlogUntil(fault scenarios.Injection) (until time.Duration) {
+func (s *Stage) backlogUntil(fault execution.Injection) (until time.Duration) {
 	switch {
 	case fault.Kind.Has(run.SlowsSyncs):
 		return s.world.Now() + fault.Delay // a sync may just have begun
@@ -140,7 +140,7 @@ func (s *Stage) backlogUntil(fault scenarios.Injection) (until time.Duration) {
 }
 
 // skewEvidence reports the skew of each target's clock.
-func (s *Stage) skewEvidence(fault scenarios.Injection) (evidence scenarios.Evidence) {
+func (s *Stage) skewEvidence(fault execution.Injection) (evidence execution.Evidence) {
 	var texts []string
 	for _, name := range fault.Machines {
 		skew := s.world.Machine(name).Clock().Skew()

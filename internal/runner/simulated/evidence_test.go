@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Events logged before a fault are not evidence of it.
@@ -14,11 +14,11 @@ func TestEarlierFailpointsAreNoEvidence(t *testing.T) {
 	s := New(nil, Options{})
 	s.enabled["n1"] = 1
 	later := &injected{
-		injection: scenarios.Injection{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
+		injection: execution.Injection{Kind: run.KindFailpoint, Machines: []string{"n1", "n2"}}, enabled: []int{1, 0},
 	}
-	require.Equal(t, scenarios.Evidence{Text: "0 of 2 nodes enabled the defect"}, s.defectEvidence(later))
+	require.Equal(t, execution.Evidence{Text: "0 of 2 nodes enabled the defect"}, s.defectEvidence(later))
 	s.enabled["n2"]++
-	require.Equal(t, scenarios.Evidence{HadEffect: true, Text: "1 of 2 nodes enabled the defect"},
+	require.Equal(t, execution.Evidence{HadEffect: true, Text: "1 of 2 nodes enabled the defect"},
 		s.defectEvidence(later))
 }
 

@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Examine returns the blockage if blockage is set, and the drain if drained is not nil. It uses up the run's processes
 // instead of copying them, so the stage cannot advance afterwards. The run's time, trace and evidence do not change.
 func (s *Stage) Examine(
-	ctx context.Context, deployment scenarios.Deployment, blockage bool, drained func(*run.Drain) bool,
+	ctx context.Context, deployment execution.Deployment, blockage bool, drained func(*run.Drain) bool,
 ) (found *run.Blockage, drain *run.Drain, err error) {
 	s.resume(ctx)
 	world, err := s.world.Move()

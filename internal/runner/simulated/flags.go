@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system"
 	"muster/model/serverlog"
 	"muster/scenarios"
@@ -59,7 +60,7 @@ func (p *Programs) failedStart(ctx context.Context, scenario scenarios.Scenario)
 		return failedNode{}, err
 	}
 	s.world.SetContext(ctx)
-	deployment := scenarios.Deployment{Cluster: scenario.Cluster, Faults: scenario.Plan.Kinds()}
+	deployment := execution.Deployment{Cluster: scenario.Cluster, Faults: scenario.Plan.Kinds()}
 	if _, err := s.bootNodes(deployment); err != nil {
 		return failedNode{}, err
 	}

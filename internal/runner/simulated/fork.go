@@ -8,15 +8,15 @@ import (
 	"fmt"
 	"io"
 
+	"muster/internal/runner/execution"
 	"muster/model/host"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/plain"
 )
 
 // Fork returns a copy of the stage that continues with seed. Forks of the same moment share one snapshot.
-func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorder) (scenarios.Stage, error) {
+func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *execution.Recorder) (execution.Stage, error) {
 	if s.world == nil {
 		return nil, errors.New("nothing has been booted yet")
 	}
@@ -50,7 +50,7 @@ func (s *Stage) Fork(seed uint64, folder run.Folder, recorder *scenarios.Recorde
 }
 
 // take initializes the stage from a snapshot and its encoded memory.
-func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorder *scenarios.Recorder) error {
+func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorder *execution.Recorder) error {
 	var m memory
 	if _, err := new(plain.Codec).Read(remembered, &m); err != nil {
 		return err
@@ -122,7 +122,7 @@ func (s *Stage) Keep(w io.Writer) error {
 
 // Restore resumes from a checkpoint. The new trace starts there, unless deployment.Past names a run folder from which
 // to copy the earlier part.
-func (s *Stage) Restore(r io.Reader, deployment scenarios.Deployment, recorder *scenarios.Recorder) error {
+func (s *Stage) Restore(r io.Reader, deployment execution.Deployment, recorder *execution.Recorder) error {
 	s.meter.start()
 	in := bufio.NewReaderSize(r, 1<<16)
 	line, err := in.ReadBytes('\n')

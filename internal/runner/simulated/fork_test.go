@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -41,19 +42,19 @@ func relatedScenarios() []scenarios.Scenario {
 	return all
 }
 
-func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) *scenarios.Execution {
+func begin(t *testing.T, scenario scenarios.Scenario, seed uint64, level trace.Level) *execution.Execution {
 	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: level})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, seed), run.Folder(t.TempDir()))
+	running, err := execution.Begin(t.Context(), stage, resolved(t, scenario, seed), run.Folder(t.TempDir()))
 	require.NoError(t, err)
-	return execution
+	return running
 }
 
-func end(t *testing.T, execution *scenarios.Execution) run.Run {
-	r, err := execution.End(t.Context())
+func end(t *testing.T, running *execution.Execution) run.Run {
+	r, err := running.End(t.Context())
 	require.NoError(t, err)
-	require.NoError(t, execution.Stage().Close())
+	require.NoError(t, running.Stage().Close())
 	return r
 }
 
@@ -186,14 +187,14 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 	for i, scenario := range relatedScenarios()[1:] {
 		seed := uint64(i + 1)
 		whole := end(t, begin(t, scenario, seed, trace.Normal))
-		execution := begin(t, scenario, seed, trace.Normal)
+		running := begin(t, scenario, seed, trace.Normal)
 		moments := []time.Duration{time.Second, 4250 * time.Millisecond, 6100 * time.Millisecond, 9 * time.Second}
 		for _, at := range moments[i : i+2] {
-			require.NoError(t, execution.To(t.Context(), at))
+			require.NoError(t, running.To(t.Context(), at))
 			var kept bytes.Buffer
-			require.NoError(t, execution.Keep(&kept))
+			require.NoError(t, running.Keep(&kept))
 			stage := simulated.New(programs, simulated.Options{Trace: trace.Full})
-			restored, err := scenarios.Restore(bufio.NewReader(&kept), stage, resolved(t, scenario, seed),
+			restored, err := execution.Restore(bufio.NewReader(&kept), stage, resolved(t, scenario, seed),
 				run.Folder(t.TempDir()), "")
 			require.NoError(t, err)
 			require.Equal(t, at, restored.Now())
@@ -202,15 +203,15 @@ func TestCheckpointsResumeExactly(t *testing.T) {
 			require.Equal(t, whole.Options["strike-1"], r.Options["strike-1"])
 			require.NoError(t, stage.Close())
 		}
-		require.Equal(t, whole.TraceHash, end(t, execution).TraceHash, "a checkpoint does not affect the run")
+		require.Equal(t, whole.TraceHash, end(t, running).TraceHash, "a checkpoint does not affect the run")
 	}
 }
 
 func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 	programs := guests(t)
-	execution := begin(t, short(), 1, trace.Normal)
+	running := begin(t, short(), 1, trace.Normal)
 	var kept bytes.Buffer
-	require.NoError(t, execution.Keep(&kept))
+	require.NoError(t, running.Keep(&kept))
 	other := strings.Replace(kept.String(), `"build":"`, `"build":"00`, 1)
 	for text, want := range map[string]string{
 		other:                        "the checkpoint was written by build 00",
@@ -219,10 +220,10 @@ func TestKeptRunsOfAnotherBuildAreRefused(t *testing.T) {
 		kept.String()[:kept.Len()/2]: "restoring a run",
 	} {
 		stage := simulated.New(programs, simulated.Options{})
-		_, err := scenarios.Restore(bufio.NewReader(strings.NewReader(text)), stage, resolved(t, short(), 1),
+		_, err := execution.Restore(bufio.NewReader(strings.NewReader(text)), stage, resolved(t, short(), 1),
 			run.Folder(t.TempDir()), "")
 		require.ErrorContains(t, err, want)
 		require.NoError(t, stage.Close())
 	}
-	require.NoError(t, execution.Stage().Close())
+	require.NoError(t, running.Stage().Close())
 }

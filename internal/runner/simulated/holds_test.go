@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -27,7 +28,7 @@ func planIn(t *testing.T, steps string) scenarios.Plan {
 }
 
 // beginAlone starts a run of one node, whose clients still wait.
-func beginAlone(t *testing.T, plan scenarios.Plan) (*scenarios.Execution, *simulated.Stage) {
+func beginAlone(t *testing.T, plan scenarios.Plan) (*execution.Execution, *simulated.Stage) {
 	scenario := short(plan...)
 	scenario.Cluster = scenarios.Nodes(1)
 	scenario.Lasts = time.Hour
@@ -35,7 +36,7 @@ func beginAlone(t *testing.T, plan scenarios.Plan) (*scenarios.Execution, *simul
 	scenario.Load.ObserveInterval = 0
 	stage := simulated.New(guests(t), simulated.Options{})
 	t.Cleanup(func() { require.NoError(t, stage.Close()) })
-	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), scenarios.NoFolder)
+	execution, err := execution.Begin(t.Context(), stage, resolved(t, scenario, 1), execution.NoFolder)
 	require.NoError(t, err)
 	return execution, stage
 }

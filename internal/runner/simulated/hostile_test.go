@@ -13,6 +13,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -29,7 +30,7 @@ type besieged struct {
 
 // Boot boots that machine last.
 func (b besieged) Boot(
-	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+	ctx context.Context, deployment execution.Deployment, recorder *execution.Recorder,
 ) ([]run.Machine, error) {
 	machines, err := b.Stage.Boot(ctx, deployment, recorder)
 	if err != nil {
@@ -64,7 +65,7 @@ func TestNodesServeOthersUnderAttack(t *testing.T) {
 		holds[property] = verdict.Holds
 	}
 	stage, folder := besieged{New(programs, Options{}), hostile}, run.Folder(t.TempDir())
-	_, err = scenarios.Drive(ctx, stage, resolved(t, scenarios.Scenario{
+	_, err = execution.Drive(ctx, stage, resolved(t, scenarios.Scenario{
 		Name: "besieged", Claim: "A client that means harm changes nothing for the others.",
 		Profiles: []scenarios.Profile{scenarios.Nacos2},
 		Cluster:  scenarios.Cluster{Nodes: 3, Arguments: []string{"--connections-per-address", "100"}},

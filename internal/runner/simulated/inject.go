@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 )
 
 // injected is the record of an injected fault, from which its evidence is computed. It must be plain data; see memory.
 type injected struct {
-	injection scenarios.Injection
+	injection execution.Injection
 	// ran is the number of target machines that were running. If the fault ends programs, paused ones count too.
 	ran int
 	// hits counts immediate effects: sockets reset, bits flipped, clocks strobed, unsynced bytes, members listed, files
@@ -40,7 +40,7 @@ func On(world *sim.World) *Stage {
 }
 
 // Inject injects a fault and returns the virtual time at which it took effect.
-func (s *Stage) Inject(ctx context.Context, injection scenarios.Injection) (time.Duration, error) {
+func (s *Stage) Inject(ctx context.Context, injection execution.Injection) (time.Duration, error) {
 	if err := s.programs.takes(injection.Kind); err != nil {
 		return 0, err
 	}
@@ -107,7 +107,7 @@ func (s *Stage) apply(ctx context.Context, now *injected) error {
 	case fault.Kind.HasOnly(run.Operates):
 		return s.operate(fault)
 	case fault.Kind.Fault().Names == run.NamesNobody:
-		return scenarios.Refusal(fault.Kind)
+		return execution.Refusal(fault.Kind)
 	}
 	var crashed []*sim.Machine
 	for _, name := range now.injection.Machines {

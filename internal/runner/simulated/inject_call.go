@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -44,7 +45,7 @@ func (s *Stage) Sites(nodes int) (sites []scenarios.Site) {
 }
 
 // atCall orders an action at the system calls of a machine that match the fault.
-func (s *Stage) atCall(action machine.CallAction, fault scenarios.Injection, m *sim.Machine) error {
+func (s *Stage) atCall(action machine.CallAction, fault execution.Injection, m *sim.Machine) error {
 	order := machine.CallFault{Action: action, Delay: fault.Delay, Share: fault.Share}
 	order.Site.Call, order.Site.Function, order.Site.Stack = fault.CallSite()
 	order.Site.Call = cmp.Or(fault.Message(), order.Site.Call)
@@ -57,7 +58,7 @@ func (s *Stage) atCall(action machine.CallAction, fault scenarios.Injection, m *
 
 // awaitCrash runs the world until a machine loses power at a call. If the call does not come in time, it cuts the power
 // anyway, so that the rest of the plan still applies.
-func (s *Stage) awaitCrash(fault scenarios.Injection, m *sim.Machine) error {
+func (s *Stage) awaitCrash(fault execution.Injection, m *sim.Machine) error {
 	defer m.Calls().Cancel(fault.Number)
 	end := s.world.Now() + cmp.Or(fault.Delay, awaitsWrites)
 	for s.world.Now() < end && m.Status() == sim.Running {
@@ -73,7 +74,7 @@ func (s *Stage) awaitCrash(fault scenarios.Injection, m *sim.Machine) error {
 }
 
 // callHit reports whether a fault has occurred at a call.
-func (s *Stage) callHit(injection scenarios.Injection) (machine.CallHit, bool) {
+func (s *Stage) callHit(injection execution.Injection) (machine.CallHit, bool) {
 	if injection.Call == "" {
 		return machine.CallHit{}, false
 	}
@@ -90,12 +91,12 @@ func (s *Stage) cancelCallFaults(numbers []int) {
 }
 
 // callEvidence reports which call a fault has hit.
-func (s *Stage) callEvidence(fault scenarios.Injection) scenarios.Evidence {
+func (s *Stage) callEvidence(fault execution.Injection) execution.Evidence {
 	hit, found := s.callHit(fault)
 	if !found {
-		return scenarios.Evidence{Text: "there was no " + fault.Call}
+		return execution.Evidence{Text: "there was no " + fault.Call}
 	}
-	evidence := scenarios.Evidence{HadEffect: true,
+	evidence := execution.Evidence{HadEffect: true,
 		Text: fmt.Sprintf("hit the %s at %.3f s", hit.Site, hit.At.Seconds())}
 	if fault.Kind.Has(run.DelaysGoroutine) {
 		evidence.Until = hit.At + fault.Delay
@@ -104,17 +105,17 @@ func (s *Stage) callEvidence(fault scenarios.Injection) scenarios.Evidence {
 }
 
 // messageEvidence reports how many messages a fault has hit, and on which links.
-func (s *Stage) messageEvidence(fault scenarios.Injection) scenarios.Evidence {
+func (s *Stage) messageEvidence(fault execution.Injection) execution.Evidence {
 	hits := s.world.MessageHits(fault.Number)
 	what := "answers lost"
 	if fault.Kind.Has(run.HoldsMessages) {
 		what = "messages held back"
 	}
-	evidence := scenarios.Evidence{
+	evidence := execution.Evidence{
 		HadEffect: hits.Count > 0, Text: fmt.Sprintf("%d %s", hits.Count, what), Until: hits.Until,
 	}
 	for _, link := range hits.Links {
-		evidence.Links = append(evidence.Links, scenarios.Link{From: link.From.Name(), To: link.To.Name()})
+		evidence.Links = append(evidence.Links, execution.Link{From: link.From.Name(), To: link.To.Name()})
 	}
 	return evidence
 }

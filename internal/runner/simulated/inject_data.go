@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
 )
@@ -26,10 +26,10 @@ func countFiles(c folderCopy) (files int) {
 }
 
 // requireBackups returns an error unless each machine that a fault restores has a backup.
-func (s *Stage) requireBackups(injection scenarios.Injection) error {
+func (s *Stage) requireBackups(injection execution.Injection) error {
 	for _, name := range injection.Machines {
 		if _, saved := s.backups[name]; !saved && injection.Kind.Has(run.RestoresData) {
-			return fmt.Errorf("%w %s", scenarios.ErrNoBackup, name)
+			return fmt.Errorf("%w %s", execution.ErrNoBackup, name)
 		}
 	}
 	return nil

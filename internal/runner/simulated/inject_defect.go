@@ -3,8 +3,8 @@ package simulated
 import (
 	"fmt"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 )
 
@@ -32,14 +32,14 @@ func (s *Stage) listen(line sim.Line) {
 }
 
 // defectEvidence reports how many of the target nodes have enabled a failpoint since the injection.
-func (s *Stage) defectEvidence(now *injected) scenarios.Evidence {
+func (s *Stage) defectEvidence(now *injected) execution.Evidence {
 	said := 0
 	for i, name := range now.injection.Machines {
 		if s.enabled[name] > now.enabled[i] {
 			said++
 		}
 	}
-	return scenarios.Evidence{
+	return execution.Evidence{
 		HadEffect: said > 0, Text: fmt.Sprintf("%d of %d nodes enabled the defect", said, len(now.injection.Machines)),
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/disk"
 	"muster/sim/machine"
@@ -72,7 +72,7 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	case run.SlowsCPU:
 		return m.SetSlowdown(1 / fault.Share)
 	case run.Resumes:
-		staysPaused := len(scenarios.Having(kept, run.Pauses)) > 0
+		staysPaused := len(execution.Having(kept, run.Pauses)) > 0
 		if err := m.SetSlowdown(0); err != nil || staysPaused || m.Status() != sim.Paused {
 			return err
 		}
@@ -87,9 +87,9 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 		delete(s.armed, name)
 		return m.StopPreempting()
 	case run.EnablesDefect:
-		return s.setFailpoints(m, s.failpoints[name]+scenarios.FailpointsFile(fault))
+		return s.setFailpoints(m, s.failpoints[name]+execution.FailpointsFile(fault))
 	case run.DisablesDefects:
-		return s.setFailpoints(m, scenarios.FailpointsFile(kept...))
+		return s.setFailpoints(m, execution.FailpointsFile(kept...))
 
 	case run.FailsWrites | run.AtCall, run.FailsSends | run.AtCall:
 		return s.atCall(machine.FailCall, fault, m)
@@ -119,7 +119,7 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	case run.FlipsBits:
 		return s.rot(now, m)
 	case run.RepairsDisk:
-		if len(scenarios.Having(kept, run.FillsDisk)) > 0 {
+		if len(execution.Having(kept, run.FillsDisk)) > 0 {
 			return m.SetDiskFaults(disk.Faults{})
 		}
 		return errors.Join(m.SetDiskCapacity(0), m.SetDiskFaults(disk.Faults{}))
@@ -136,7 +136,7 @@ func (s *Stage) applyToMachine(ctx context.Context, now *injected, m *sim.Machin
 	case run.FalsifiesMembers, run.CorrectsMembers:
 		return s.switchMembers(now, m)
 	default:
-		return scenarios.Refusal(fault.Kind)
+		return execution.Refusal(fault.Kind)
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func isStopped(m *sim.Machine, kind run.Kind) bool {
 }
 
 // reinject injects the faults again that a step has undone on a machine although they must stay; see Injection.Kept.
-func (s *Stage) reinject(ctx context.Context, kept []scenarios.Injection, m *sim.Machine) error {
+func (s *Stage) reinject(ctx context.Context, kept []execution.Injection, m *sim.Machine) error {
 	// The step has not undone these. A disk that is filled again would have new room, and a node must not reload a file
 	// without its defects.
 	const spared = run.Pauses | run.FillsDisk | run.EnablesDefect | run.AtCall
@@ -179,7 +179,7 @@ func (s *Stage) reinject(ctx context.Context, kept []scenarios.Injection, m *sim
 }
 
 // bootAgain boots a stopped machine. It kills a program that is still shutting down, as a supervisor does.
-func (s *Stage) bootAgain(ctx context.Context, step scenarios.Injection, m *sim.Machine) error {
+func (s *Stage) bootAgain(ctx context.Context, step execution.Injection, m *sim.Machine) error {
 	if slices.Contains(step.Down, m.Name()) && hasProgram(m) {
 		if err := m.Kill(); err != nil {
 			return err

@@ -6,19 +6,19 @@ import (
 	"fmt"
 	"slices"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/network"
 )
 
-func (s *Stage) ends(link scenarios.Link) (from, to *sim.Machine) {
+func (s *Stage) ends(link execution.Link) (from, to *sim.Machine) {
 	return s.world.Machine(link.From), s.world.Machine(link.To)
 }
 
 // applyToLink does to one directed link what a fault other than a cut declares. Changes accumulate until a heal.
-func (s *Stage) applyToLink(now *injected, link scenarios.Link) error {
+func (s *Stage) applyToLink(now *injected, link execution.Link) error {
 	switch from, to := s.ends(link); now.injection.Kind.Effects() {
 	case run.ResetsConnections:
 		now.hits += s.world.Reset(from, to)
@@ -38,7 +38,7 @@ func (s *Stage) applyToLink(now *injected, link scenarios.Link) error {
 }
 
 // separate gives a link without faults the delay between its zones.
-func (s *Stage) separate(distance scenarios.Distance) {
+func (s *Stage) separate(distance execution.Distance) {
 	from, to := s.ends(distance.Link)
 	link := s.world.Link(from, to)
 	link.Latency.Min += distance.Delay
@@ -66,14 +66,14 @@ type cutManner struct {
 	halfOpen, udp, rejects bool
 }
 
-func mannerOf(cut scenarios.Injection) cutManner {
+func mannerOf(cut execution.Injection) cutManner {
 	return cutManner{uint16(cut.Port), cut.HalfOpen, cut.UDP, cut.Rejects}
 }
 
-func keyOf(link scenarios.Link) string { return link.From + " " + link.To }
+func keyOf(link execution.Link) string { return link.From + " " + link.To }
 
 // cut stops packets on the links of a fault.
-func (s *Stage) cut(fault scenarios.Injection) {
+func (s *Stage) cut(fault execution.Injection) {
 	manner := mannerOf(fault)
 	for _, link := range fault.Links {
 		cuts := s.cuts[keyOf(link)]
@@ -86,7 +86,7 @@ func (s *Stage) cut(fault scenarios.Injection) {
 	}
 }
 
-func (s *Stage) cutLink(link scenarios.Link, m cutManner) {
+func (s *Stage) cutLink(link execution.Link, m cutManner) {
 	switch from, to := s.ends(link); {
 	case m.halfOpen:
 		s.world.CutDialed(from, to, m.port, m.rejects)
@@ -143,7 +143,7 @@ func (s *Stage) uncut(now *injected) {
 }
 
 // heal undoes all faults of the network, unless the step names one.
-func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
+func (s *Stage) heal(ctx context.Context, step execution.Injection) error {
 	if step.Undoes != "" {
 		return s.healOnly(ctx, step)
 	}
@@ -161,7 +161,7 @@ func (s *Stage) heal(ctx context.Context, step scenarios.Injection) error {
 }
 
 // resetLinks leaves links no other delay or loss than that between their zones.
-func (s *Stage) resetLinks(links ...scenarios.Link) {
+func (s *Stage) resetLinks(links ...execution.Link) {
 	for _, link := range links {
 		s.world.UnsetLink(s.ends(link))
 	}
@@ -173,7 +173,7 @@ func (s *Stage) resetLinks(links ...scenarios.Link) {
 }
 
 // healOnly undoes the network faults that a heal names. What they share with a kept fault gets that fault again.
-func (s *Stage) healOnly(ctx context.Context, heal scenarios.Injection) (err error) {
+func (s *Stage) healOnly(ctx context.Context, heal execution.Injection) (err error) {
 	s.degrading = slices.DeleteFunc(s.degrading, func(number int) bool { return slices.Contains(heal.Undone, number) })
 	for _, number := range heal.Undone {
 		switch fault := s.injected[number].injection; {
@@ -193,7 +193,7 @@ func (s *Stage) healOnly(ctx context.Context, heal scenarios.Injection) (err err
 }
 
 // restoreLink ends a fault of a kind on a link, and leaves those that are kept.
-func (s *Stage) restoreLink(link scenarios.Link, kind run.Kind) (err error) {
+func (s *Stage) restoreLink(link execution.Link, kind run.Kind) (err error) {
 	from, to := s.ends(link)
 	if kind.Has(run.HoldsPackets) {
 		clogs := func(number int) bool {

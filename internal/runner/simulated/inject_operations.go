@@ -3,8 +3,8 @@ package simulated
 import (
 	"fmt"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim/machine"
 )
 
@@ -12,17 +12,17 @@ import (
 const operationsFile = "/operations"
 
 // operate passes a routine operation to the clients, which report its effect.
-func (s *Stage) operate(step scenarios.Injection) error {
+func (s *Stage) operate(step execution.Injection) error {
 	if len(s.operators) == 0 {
-		return fmt.Errorf("%w: %s needs %s", scenarios.ErrUnsupported, step.Kind, run.NeedsOperator)
+		return fmt.Errorf("%w: %s needs %s", execution.ErrUnsupported, step.Kind, run.NeedsOperator)
 	}
-	var all []scenarios.Injection
+	var all []execution.Injection
 	for _, other := range s.injected {
 		all = append(all, other.injection)
 	}
 	for _, name := range s.operators {
 		m := s.world.Machine(name)
-		if err := m.WriteFile(operationsFile, []byte(scenarios.OperationsFile(all))); err != nil {
+		if err := m.WriteFile(operationsFile, []byte(execution.OperationsFile(all))); err != nil {
 			return err
 		}
 		if !hasProgram(m) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 )
 
@@ -47,19 +47,19 @@ func (s *Stage) causeOf(d sim.Delay) (cause int) {
 }
 
 // delayEvidence reports how often a fault has delayed a goroutine.
-func delayEvidence(now *injected) scenarios.Evidence {
+func delayEvidence(now *injected) execution.Evidence {
 	switch {
 	case now.hits > 1:
-		return scenarios.Evidence{
+		return execution.Evidence{
 			HadEffect: true, Until: now.until,
 			Text: fmt.Sprintf("goroutines were delayed %d times, for up to %s", now.hits, now.longest.Length()),
 		}
 	case now.hits == 1:
-		return scenarios.Evidence{HadEffect: true, Until: now.until, Text: now.longest.String()}
+		return execution.Evidence{HadEffect: true, Until: now.until, Text: now.longest.String()}
 	case now.injection.Kind.Has(run.DelaysGoroutine):
-		return scenarios.Evidence{Text: "no goroutine reached " + now.injection.Site}
+		return execution.Evidence{Text: "no goroutine reached " + now.injection.Site}
 	case now.injection.Site != "":
-		return scenarios.Evidence{Text: "no goroutine was delayed at " + now.injection.Site}
+		return execution.Evidence{Text: "no goroutine was delayed at " + now.injection.Site}
 	}
-	return scenarios.Evidence{Text: "no goroutine was delayed"}
+	return execution.Evidence{Text: "no goroutine was delayed"}
 }

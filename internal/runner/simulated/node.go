@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 	"muster/sim/trace"
@@ -125,7 +125,7 @@ func TraceLevelOf(r run.Run) trace.Level {
 }
 
 // given returns the options and flags that a run records of its stage.
-func (p *Programs) given(options Options) scenarios.Ending {
+func (p *Programs) given(options Options) execution.Ending {
 	given := map[string]string{optionTrace: options.Trace.String()}
 	maps.Copy(given, p.nodes().Options)
 	next := cmp.Or(p.next.server, &Server{})
@@ -139,7 +139,7 @@ func (p *Programs) given(options Options) scenarios.Ending {
 	if shims != "" && !p.OwnNode() {
 		given[run.OptionShims] = shims
 	}
-	ending := scenarios.Ending{Options: given, Flags: slices.Clone(p.nodes().Flags)}
+	ending := execution.Ending{Options: given, Flags: slices.Clone(p.nodes().Flags)}
 	stage.Packages{Node: p.node, Next: p.next.name, Tags: p.tags}.Record(&ending)
 	return ending
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -41,7 +42,7 @@ func TestANodeThatIsStartingReloadsOnceItListens(t *testing.T) {
 	} {
 		plan := []scenarios.Step{at(3*time.Second, scenarios.Kill(one, two)), at(boot, scenarios.Restart(one))}
 		stage, folder := simulated.New(programs, simulated.Options{}), run.Folder(t.TempDir())
-		_, err := scenarios.Drive(t.Context(), stage, resolved(t, short(append(plan, c.steps...)...), 1), folder)
+		_, err := execution.Drive(t.Context(), stage, resolved(t, short(append(plan, c.steps...)...), 1), folder)
 		require.NoError(t, err, name)
 		require.NoError(t, stage.Close())
 		lines, err := folder.ReadLogs("n1")

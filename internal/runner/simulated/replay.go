@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/renameio/v2"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/rerun"
 	"muster/model/run"
 	"muster/scenarios"
@@ -25,13 +26,13 @@ import (
 // Execution.Stage.
 func Replay(
 	ctx context.Context, programs *Programs, before run.Run, options Options, folder run.Folder,
-) (*scenarios.Execution, error) {
+) (*execution.Execution, error) {
 	resolved, err := scenarios.ResolveRun(before)
 	if err != nil {
 		return nil, err
 	}
 	if before.Fork == nil {
-		return scenarios.Begin(ctx, New(programs, options), resolved, folder)
+		return execution.Begin(ctx, New(programs, options), resolved, folder)
 	}
 	scratch, err := os.MkdirTemp("", "muster-past-")
 	if err != nil {
@@ -47,7 +48,7 @@ func Replay(
 	if before.Fork.Folder != "" {
 		past.KnownAs(run.Folder(before.Fork.Folder))
 	}
-	var forkedRun *scenarios.Execution
+	var forkedRun *execution.Execution
 	if err = past.To(ctx, before.Fork.At); err == nil {
 		forkedRun, err = past.Fork(resolved, folder)
 	}
@@ -110,12 +111,12 @@ type ReplayStart struct {
 // The folder into receives the records from the restored checkpoint on. The caller closes Execution.Stage.
 func (r *Replayer) ReplayTo(
 	ctx context.Context, at time.Duration, options Options, into run.Folder,
-) (*scenarios.Execution, ReplayStart, error) {
+) (*execution.Execution, ReplayStart, error) {
 	return r.goTo(ctx, at, options, into, "")
 }
 
 // Restart returns the run paused at its start, even if it is a fork. The caller closes Execution.Stage.
-func (r *Replayer) Restart(ctx context.Context, options Options, into run.Folder) (*scenarios.Execution, error) {
+func (r *Replayer) Restart(ctx context.Context, options Options, into run.Folder) (*execution.Execution, error) {
 	options.Follow = r.followed
 	return Replay(ctx, r.programs, r.before, options, into)
 }
@@ -123,7 +124,7 @@ func (r *Replayer) Restart(ctx context.Context, options Options, into run.Folder
 // ReplayForFork is like ReplayTo, but into receives the whole run up to that moment, so that the result can be forked.
 func (r *Replayer) ReplayForFork(
 	ctx context.Context, at time.Duration, into run.Folder,
-) (*scenarios.Execution, ReplayStart, error) {
+) (*execution.Execution, ReplayStart, error) {
 	return r.goTo(ctx, at, Options{Trace: TraceLevelOf(r.before)}, into, r.folder)
 }
 
@@ -131,7 +132,7 @@ func (r *Replayer) ReplayForFork(
 // it.
 func (r *Replayer) goTo(
 	ctx context.Context, at time.Duration, options Options, into, past run.Folder,
-) (*scenarios.Execution, ReplayStart, error) {
+) (*execution.Execution, ReplayStart, error) {
 	if at < 0 || at > r.before.Lasted {
 		return nil, ReplayStart{}, fmt.Errorf("%s: time %v must be between 0 and the run's end at %v",
 			r.folder, at, r.before.Lasted)
@@ -149,28 +150,28 @@ func (r *Replayer) goTo(
 			start.Refused = err
 		}
 	}
-	var execution *scenarios.Execution
+	var running *execution.Execution
 	var err error
 	if start.Refused == nil {
-		if execution, err = r.nearest(at, options, into, past, &start); err != nil {
+		if running, err = r.nearest(at, options, into, past, &start); err != nil {
 			return nil, start, err
 		}
 	}
-	if execution == nil {
-		if execution, err = Replay(ctx, r.programs, r.before, options, into); err != nil {
+	if running == nil {
+		if running, err = Replay(ctx, r.programs, r.before, options, into); err != nil {
 			return nil, start, err
 		}
 	}
-	execution.KnownAs(r.folder)
-	err = leaveCheckpoints(ctx, execution, at, r.folder, isNear)
+	running.KnownAs(r.folder)
+	err = leaveCheckpoints(ctx, running, at, r.folder, isNear)
 	if errors.Is(err, errNotSaved) {
 		// The folder is read-only or the disk is full. Continue without checkpoints.
-		err = execution.To(ctx, at)
+		err = running.To(ctx, at)
 	}
 	if err != nil {
-		return nil, start, errors.Join(err, execution.Abandon(), execution.Stage().Close())
+		return nil, start, errors.Join(err, running.Abandon(), running.Stage().Close())
 	}
-	return execution, start, nil
+	return running, start, nil
 }
 
 // errNotSaved means that a checkpoint could not be written.
@@ -189,19 +190,19 @@ func (r *Replayer) SaveCheckpoints(ctx context.Context, until time.Duration, int
 	for next := from.Truncate(interval) + interval; next <= until && slices.Contains(saved, next); next += interval {
 		from = next
 	}
-	execution, _, err := r.ReplayTo(ctx, from, Options{}, into)
+	running, _, err := r.ReplayTo(ctx, from, Options{}, into)
 	if err != nil {
 		return err
 	}
-	err = LeaveCheckpoints(ctx, execution, until, r.folder)
-	return errors.Join(err, execution.Abandon(), execution.Stage().Close())
+	err = LeaveCheckpoints(ctx, running, until, r.folder)
+	return errors.Join(err, running.Abandon(), running.Stage().Close())
 }
 
 // LeaveCheckpoints advances an execution to until, and saves all checkpoints on the way in a run folder.
 func LeaveCheckpoints(
-	ctx context.Context, execution *scenarios.Execution, until time.Duration, folder run.Folder,
+	ctx context.Context, running *execution.Execution, until time.Duration, folder run.Folder,
 ) error {
-	return leaveCheckpoints(ctx, execution, until, folder, func(uint64) bool { return true })
+	return leaveCheckpoints(ctx, running, until, folder, func(uint64) bool { return true })
 }
 
 // isNear selects the last checkpoint before a moment, and those 8, 64, 512 and so on before that. The next moment that
@@ -213,21 +214,21 @@ func isNear(beforeLast uint64) bool {
 
 // leaveCheckpoints is like LeaveCheckpoints for those that it selects, by how many follow them up to until.
 func leaveCheckpoints(
-	ctx context.Context, execution *scenarios.Execution, until time.Duration, folder run.Folder,
+	ctx context.Context, running *execution.Execution, until time.Duration, folder run.Folder,
 	selects func(beforeLast uint64) bool,
 ) error {
-	for next := (execution.Now()/interval + 1) * interval; next <= until; next += interval {
+	for next := (running.Now()/interval + 1) * interval; next <= until; next += interval {
 		if !selects(uint64((until - next) / interval)) {
 			continue
 		}
-		if err := execution.To(ctx, next); err != nil {
+		if err := running.To(ctx, next); err != nil {
 			return err
 		}
-		if err := saveCheckpoint(execution, folder); err != nil {
+		if err := saveCheckpoint(running, folder); err != nil {
 			return errors.Join(errNotSaved, err)
 		}
 	}
-	return execution.To(ctx, until)
+	return running.To(ctx, until)
 }
 
 // Checkpoints returns the times of the saved checkpoints, in no particular order.
@@ -250,7 +251,7 @@ func (r *Replayer) Checkpoints() ([]time.Duration, error) {
 // unusable ones.
 func (r *Replayer) nearest(
 	at time.Duration, options Options, into, past run.Folder, start *ReplayStart,
-) (*scenarios.Execution, error) {
+) (*execution.Execution, error) {
 	times, err := r.Checkpoints()
 	if err != nil {
 		return nil, err
@@ -265,10 +266,10 @@ func (r *Replayer) nearest(
 		if last == 0 {
 			return nil, nil
 		}
-		execution, err := r.restore(last, options, into, past)
+		running, err := r.restore(last, options, into, past)
 		if err == nil {
 			start.From = last
-			return execution, nil
+			return running, nil
 		}
 		start.Refused = err
 		at = last - 1
@@ -280,7 +281,7 @@ func checkpointFile(folder run.Folder, at time.Duration) string {
 	return folder.Path(run.CheckpointsFolder, at.String()+extension)
 }
 
-func (r *Replayer) restore(at time.Duration, options Options, into, past run.Folder) (*scenarios.Execution, error) {
+func (r *Replayer) restore(at time.Duration, options Options, into, past run.Folder) (*execution.Execution, error) {
 	resolved, err := scenarios.ResolveRun(r.before)
 	if err != nil {
 		return nil, err
@@ -291,16 +292,16 @@ func (r *Replayer) restore(at time.Duration, options Options, into, past run.Fol
 	}
 	defer file.Close()
 	stage := New(r.programs, options)
-	execution, err := scenarios.Restore(bufio.NewReaderSize(file, 1<<16), stage, resolved, into, past)
+	running, err := execution.Restore(bufio.NewReaderSize(file, 1<<16), stage, resolved, into, past)
 	if err != nil {
 		return nil, errors.Join(err, stage.Close())
 	}
-	return execution, nil
+	return running, nil
 }
 
 // saveCheckpoint saves a checkpoint in a run folder, unless it exists.
-func saveCheckpoint(execution *scenarios.Execution, folder run.Folder) error {
-	path := checkpointFile(folder, execution.Now())
+func saveCheckpoint(running *execution.Execution, folder run.Folder) error {
+	path := checkpointFile(folder, running.Now())
 	if _, err := os.Stat(path); err == nil {
 		return nil
 	}
@@ -313,8 +314,8 @@ func saveCheckpoint(execution *scenarios.Execution, folder run.Folder) error {
 	}
 	defer pending.Cleanup()
 	out := bufio.NewWriterSize(pending, 1<<16)
-	if err := errors.Join(execution.Keep(out), out.Flush()); err != nil {
-		return fmt.Errorf("checkpoint at %v: %w", execution.Now(), err)
+	if err := errors.Join(running.Keep(out), out.Flush()); err != nil {
+		return fmt.Errorf("checkpoint at %v: %w", running.Now(), err)
 	}
 	return pending.CloseAtomicallyReplace()
 }

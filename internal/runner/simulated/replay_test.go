@@ -10,16 +10,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
-	"muster/scenarios"
 	"muster/sim/random"
 	"muster/sim/trace"
 )
 
 // visit goes to a moment, and returns the execution and how it got there.
-func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Execution, simulated.ReplayStart) {
+func visit(t *testing.T, folder run.Folder, at time.Duration) (*execution.Execution, simulated.ReplayStart) {
 	programs := guests(t)
 	replayer, err := simulated.NewReplayer(programs, folder)
 	require.NoError(t, err)
@@ -29,7 +29,7 @@ func visit(t *testing.T, folder run.Folder, at time.Duration) (*scenarios.Execut
 	return execution, start
 }
 
-func worldOf(execution *scenarios.Execution) uint64 {
+func worldOf(execution *execution.Execution) uint64 {
 	return execution.Stage().(*simulated.Stage).World().TraceHash()
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -88,7 +89,7 @@ func TestDelaysAreRecorded(t *testing.T) {
 	require.Equal(t, left(t, trunk.Folder()), left(t, fork.Folder()))
 	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{Trace: trace.Normal})
-	restored, err := scenarios.Restore(
+	restored, err := execution.Restore(
 		bufio.NewReader(&checkpoint), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()), trunk.Folder())
 	require.NoError(t, err)
 	end(t, restored)

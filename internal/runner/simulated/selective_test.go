@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Once a fault has ended, the world must be as if only the other one had been injected.
@@ -43,7 +43,7 @@ func TestAFaultEndsWhileAnotherStays(t *testing.T) {
 func worldAfter(t *testing.T, steps string) (state []string) {
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage,
+	execution, err := execution.Begin(t.Context(), stage,
 		resolved(t, short(planIn(t, steps)...), 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	require.NoError(t, execution.To(t.Context(), 500*time.Millisecond))

@@ -8,13 +8,13 @@ import (
 	"maps"
 	"slices"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model/run"
 	"muster/model/secret"
 	"muster/registries"
-	"muster/scenarios"
 	"muster/sim"
 	"muster/sim/guest"
 )
@@ -67,7 +67,7 @@ func (p *Programs) Secrets() []secret.Secret {
 
 // Command returns the arguments of nodes[self], and the initial files on its disk by path.
 func (s Server) Command(self int, nodes []run.Machine) (arguments []string, files map[string]string, err error) {
-	l, err := s.launch(self, nodes, scenarios.Deployment{})
+	l, err := s.launch(self, nodes, execution.Deployment{})
 	return l.arguments, l.files, err
 }
 
@@ -81,7 +81,7 @@ type launch struct {
 }
 
 // launch returns what nodes[self] starts with, given a cluster's arguments and settings, and its load.
-func (s Server) launch(self int, nodes []run.Machine, d scenarios.Deployment) (l launch, err error) {
+func (s Server) launch(self int, nodes []run.Machine, d execution.Deployment) (l launch, err error) {
 	c := d.Cluster
 	more := slices.Concat(s.Arguments, c.Arguments)
 	switch {
@@ -123,7 +123,7 @@ func ServerPrograms(ctx context.Context, server Server, clients guest.Program) (
 	p := &Programs{registry: program, server: &server, clients: clients, guests: []run.Guest{built, {}}}
 	p.next.build = func(context.Context) (sim.Program, run.Guest, error) {
 		return sim.Program{}, run.Guest{}, fmt.Errorf("%w: there is no next build of %s to upgrade to",
-			scenarios.ErrUnsupported, built.Name)
+			execution.ErrUnsupported, built.Name)
 	}
 	return p, p.UseWorkload(ctx, clients)
 }

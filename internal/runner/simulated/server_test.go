@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/registries"
 	"muster/registries/consul"
@@ -30,7 +31,7 @@ func TestServersGetTheirCommandLines(t *testing.T) {
 		{ServerOf(nats.With(""), ""), routes, "jetstream {  }\n"},
 	} {
 		stage := New(&Programs{server: &test.server}, Options{})
-		l, err := stage.start(scenarios.Deployment{Cluster: scenarios.Nodes(2)}, nodes[1], nodes, nil)
+		l, err := stage.start(execution.Deployment{Cluster: scenarios.Nodes(2)}, nodes[1], nodes, nil)
 		require.NoError(t, err)
 		require.Regexp(t, "^--name n2 .* "+test.ends+"$", strings.Join(l.arguments, " "))
 		require.Equal(t, test.file, l.files["/data.conf"])

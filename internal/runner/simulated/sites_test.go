@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -14,7 +15,7 @@ import (
 func TestAFaultCanNameAListedSite(t *testing.T) {
 	stage := simulated.New(guests(t), simulated.Options{CallSites: true})
 	defer stage.Close()
-	_, err := scenarios.Drive(t.Context(), stage, resolved(t, short(), 1), run.Folder(t.TempDir()))
+	_, err := execution.Drive(t.Context(), stage, resolved(t, short(), 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	label, latest := "", time.Duration(0)
 	for _, site := range stage.CallSites("n1") {

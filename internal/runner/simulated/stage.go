@@ -16,6 +16,7 @@ import (
 
 	"muster/checker/history"
 	"muster/internal/runner/assertions"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model/run"
@@ -58,7 +59,7 @@ type Stage struct {
 	applicationFiles string
 
 	world     *sim.World
-	recorder  *scenarios.Recorder
+	recorder  *execution.Recorder
 	traceFile *os.File
 	trace     *trace.Writer
 	machines  []*sim.Machine
@@ -77,12 +78,12 @@ type memory struct {
 	reported map[string]int
 	// changed lists the degraded links. degrading lists the numbers of the faults in force that degrade or clog links,
 	// or affect DNS queries.
-	changed   []scenarios.Link
+	changed   []execution.Link
 	degrading []int
 	// cuts holds the kinds of cut on each link, by keyOf.
 	cuts map[string][]linkCut
 	// distances lists the links between zones.
-	distances []scenarios.Distance
+	distances []execution.Distance
 	// nodes is the number of nodes, including spares. They are the first machines.
 	nodes int
 	// limit is the result of memoryLimit.
@@ -139,7 +140,7 @@ func (s *Stage) Name() string { return scenarios.StageSimulated }
 
 // Boot makes the world and boots all machines. Nothing runs before Advance.
 func (s *Stage) Boot(
-	ctx context.Context, deployment scenarios.Deployment, recorder *scenarios.Recorder,
+	ctx context.Context, deployment execution.Deployment, recorder *execution.Recorder,
 ) ([]run.Machine, error) {
 	s.recorder = recorder
 	s.meter.start()
@@ -202,7 +203,7 @@ func (s *Stage) nodeMachines(count int) (machines []run.Machine) {
 	return machines
 }
 
-func (s *Stage) bootNodes(deployment scenarios.Deployment) ([]run.Machine, error) {
+func (s *Stage) bootNodes(deployment execution.Deployment) ([]run.Machine, error) {
 	program := s.programs.registry
 	s.limit = memoryLimit(deployment)
 	program.MemoryLimit = s.limit
@@ -259,7 +260,7 @@ const accountsFile = "/accounts"
 
 // start returns what a node starts with. It also notes what the node gets in an upgrade to another server.
 func (s *Stage) start(
-	d scenarios.Deployment, node run.Machine, all []run.Machine, members []string,
+	d execution.Deployment, node run.Machine, all []run.Machine, members []string,
 ) (_ launch, err error) {
 	if server := s.programs.nodes(); !server.system.Server.Is(system.AnyNode) {
 		self := slices.Index(all, node)
@@ -296,7 +297,7 @@ func writeFile(m *sim.Machine, path, text string) error {
 }
 
 // urls returns the nodes as NAME=URL.
-func (s *Stage) urls(deployment scenarios.Deployment, nodes []run.Machine) (urls []string) {
+func (s *Stage) urls(deployment execution.Deployment, nodes []run.Machine) (urls []string) {
 	for _, node := range nodes {
 		address := node.Address
 		if deployment.Needs(run.NeedsNames) {
@@ -308,7 +309,7 @@ func (s *Stage) urls(deployment scenarios.Deployment, nodes []run.Machine) (urls
 }
 
 // workloadProgram returns the program of muster's clients, with its environment.
-func (s *Stage) workloadProgram(deployment scenarios.Deployment) sim.Program {
+func (s *Stage) workloadProgram(deployment execution.Deployment) sim.Program {
 	program := s.programs.workload
 	program.MemoryLimit = s.limit
 	program.Env = slices.Concat(program.Env, deployment.Cluster.Login().Environment(),
@@ -318,7 +319,7 @@ func (s *Stage) workloadProgram(deployment scenarios.Deployment) sim.Program {
 
 // bootWorkload boots a machine that clients run on.
 func (s *Stage) bootWorkload(
-	deployment scenarios.Deployment, nodes, applications []run.Machine, clients run.Machine,
+	deployment execution.Deployment, nodes, applications []run.Machine, clients run.Machine,
 ) (*sim.Machine, error) {
 	arguments, err := deployment.WorkloadArguments(clients, s.urls(deployment, nodes))
 	if err != nil {
@@ -425,7 +426,7 @@ func (s *Stage) guests() []run.Guest {
 }
 
 // Finish closes the world and its trace, and returns the run's hash and cost.
-func (s *Stage) Finish(ctx context.Context) (scenarios.Ending, error) {
+func (s *Stage) Finish(ctx context.Context) (execution.Ending, error) {
 	ending := s.programs.given(s.options)
 	ending.Guests = s.guests()
 	ending.Versions = withEngine(stage.Versions())

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
@@ -51,7 +52,7 @@ func drive(ctx context.Context, t *testing.T, scenario scenarios.Scenario) (run.
 	programs := guests(t)
 	folder := run.Folder(t.TempDir())
 	stage := simulated.New(programs, simulated.Options{})
-	_, err := scenarios.Drive(ctx, stage, resolved(t, scenario, 1), folder)
+	_, err := execution.Drive(ctx, stage, resolved(t, scenario, 1), folder)
 	require.NoError(t, stage.Close())
 	require.NoError(t, stage.Close(), "closing twice does no harm")
 	return folder, err
@@ -84,13 +85,13 @@ func TestUnknownFaultIsRefused(t *testing.T) {
 	programs := guests(t)
 	stage := simulated.New(programs, simulated.Options{})
 	defer stage.Close()
-	_, err := stage.Boot(t.Context(), scenarios.Deployment{
+	_, err := stage.Boot(t.Context(), execution.Deployment{
 		Cluster: scenarios.Nodes(1), Load: short().Load, Folder: run.Folder(t.TempDir()),
-	}, new(scenarios.Recorder))
+	}, new(execution.Recorder))
 	require.NoError(t, err)
-	_, err = stage.Inject(t.Context(), scenarios.Injection{Kind: "flood", Machines: []string{"n1"}})
-	require.ErrorIs(t, err, scenarios.ErrUnsupported)
-	_, err = stage.Inject(t.Context(), scenarios.Injection{Kind: run.KindKill, Machines: []string{"n9"}})
+	_, err = stage.Inject(t.Context(), execution.Injection{Kind: "flood", Machines: []string{"n1"}})
+	require.ErrorIs(t, err, execution.ErrUnsupported)
+	_, err = stage.Inject(t.Context(), execution.Injection{Kind: run.KindKill, Machines: []string{"n9"}})
 	require.ErrorContains(t, err, "there is no machine n9")
 }
 
@@ -104,7 +105,7 @@ func TestFlappingCutsKeepTheirOwnPeriods(t *testing.T) {
 	)
 	stage := simulated.New(programs, simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
+	execution, err := execution.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	for i, cuts := range []int{0, 1, 2, 1, 0, 1, 2} {
 		at := time.Duration(50+100*i) * ms

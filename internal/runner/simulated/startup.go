@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/scenarios"
+	"muster/internal/runner/execution"
 	"muster/sim"
 )
 
@@ -22,7 +22,7 @@ type startup struct {
 // shortestStartup is the period for a load with little or no warm-up.
 const shortestStartup = 5 * time.Second
 
-func startupOf(d scenarios.Deployment) startup {
+func startupOf(d execution.Deployment) startup {
 	return startup{
 		pending:  d.Cluster.Disk.Reorders() && !d.Cluster.UnsyncedStart,
 		earliest: d.Load.WarmUp, latest: max(2*d.Load.WarmUp, shortestStartup),
@@ -63,7 +63,7 @@ type firstStart struct {
 
 // holdBack pauses the members that start late, before they have run. runFor resumes them. Some servers need their
 // nodes to start one after the other.
-func (s *Stage) holdBack(d scenarios.Deployment) error {
+func (s *Stage) holdBack(d execution.Deployment) error {
 	for node, delay := range d.StartDelays() {
 		at := time.Duration(node)*s.programs.nodes().system.Timers.StartInterval + delay
 		if at == 0 {

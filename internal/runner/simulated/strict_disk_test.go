@@ -8,6 +8,7 @@ import (
 
 	"muster/checker"
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -63,7 +64,7 @@ func TestNamesAreSyncedOnceTheClusterHasStarted(t *testing.T) {
 			s.Cluster = scenarios.Cluster{Nodes: 1, Disk: scenarios.StrictDisk, UnsyncedStart: test.unsynced}
 			stage := simulated.New(guests(t), simulated.Options{})
 			defer stage.Close()
-			execution, err := scenarios.Begin(t.Context(), stage, resolved(t, s, 1), run.Folder(t.TempDir()))
+			execution, err := execution.Begin(t.Context(), stage, resolved(t, s, 1), run.Folder(t.TempDir()))
 			require.NoError(t, err)
 			defer execution.Abandon()
 			d := stage.World().Machine("n1").Disk()

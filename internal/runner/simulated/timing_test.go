@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
@@ -47,7 +48,7 @@ func TestNodesStartOutOfStep(t *testing.T) {
 	require.NoError(t, err)
 	events, err := folder.NodeEvents()
 	require.NoError(t, err)
-	deployment := scenarios.Deployment{Seed: 1, Cluster: scenario.Cluster, Load: scenario.Load}
+	deployment := execution.Deployment{Seed: 1, Cluster: scenario.Cluster, Load: scenario.Load}
 	delays := deployment.StartDelays()
 	require.Zero(t, slices.Min(delays))
 	require.Len(t, slices.Compact(slices.Sorted(slices.Values(delays))), 3)
@@ -79,7 +80,7 @@ func TestNeitherANameNorAPauseChangesARun(t *testing.T) {
 	scenario.Name = "renamed"
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
-	paused, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
+	paused, err := execution.Begin(t.Context(), stage, resolved(t, scenario, 1), run.Folder(t.TempDir()))
 	require.NoError(t, err)
 	defer paused.Abandon()
 	require.NoError(t, paused.To(t.Context(), plan.Injections[0].At-time.Nanosecond))

@@ -8,14 +8,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 	"muster/sim/trace"
 )
 
 // createTrace starts the trace in the run folder. Full traces and those of large loads are compressed.
-func (s *Stage) createTrace(deployment scenarios.Deployment) error {
-	if deployment.Folder == scenarios.NoFolder {
+func (s *Stage) createTrace(deployment execution.Deployment) error {
+	if deployment.Folder == execution.NoFolder {
 		return nil
 	}
 	name := run.TraceFile
@@ -52,7 +52,7 @@ func (s *Stage) createTraceFile(folder run.Folder, name string) (err error) {
 
 // continueTrace starts the trace in folder as a copy of another stage's trace.
 func (s *Stage) continueTrace(other *Stage, folder run.Folder) error {
-	if folder == scenarios.NoFolder {
+	if folder == execution.NoFolder {
 		return nil
 	}
 	if err := s.createTraceFile(folder, filepath.Base(other.traceFile.Name())); err != nil {
@@ -97,7 +97,7 @@ func traceIsWhole(folder run.Folder) error {
 
 // copyTrace starts the trace with the records of deployment.Past whose index is below records. That trace must pass
 // traceIsWhole.
-func (s *Stage) copyTrace(deployment scenarios.Deployment, records uint64) error {
+func (s *Stage) copyTrace(deployment execution.Deployment, records uint64) error {
 	file, err := OpenTrace(deployment.Past)
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -24,7 +25,7 @@ func TestZonesStayApartThroughFaultsAndHeals(t *testing.T) {
 	}
 	stage := simulated.New(guests(t), simulated.Options{})
 	defer stage.Close()
-	execution, err := scenarios.Begin(t.Context(), stage, resolved(t, scenario, 1), scenarios.NoFolder)
+	execution, err := execution.Begin(t.Context(), stage, resolved(t, scenario, 1), execution.NoFolder)
 	require.NoError(t, err)
 	world := stage.World()
 	delay := func(from, to string) time.Duration {

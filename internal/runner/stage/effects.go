@@ -3,6 +3,7 @@ package stage
 import (
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/clock"
@@ -12,7 +13,7 @@ import (
 // This file applies a fault to the models of a link and of a clock, which both stages use.
 
 // DegradeLink degrades one direction of a link. Delays add up; any other effect replaces an earlier one of its own.
-func DegradeLink(l *network.Link, fault scenarios.Injection) error {
+func DegradeLink(l *network.Link, fault execution.Injection) error {
 	switch fault.Kind.Effects() {
 	case run.LosesPackets:
 		l.Loss = fault.Share
@@ -29,7 +30,7 @@ func DegradeLink(l *network.Link, fault scenarios.Injection) error {
 	case run.ReordersDatagrams:
 		l.Reorder = fault.Share
 	default:
-		return scenarios.Refusal(fault.Kind)
+		return execution.Refusal(fault.Kind)
 	}
 	return nil
 }
@@ -50,14 +51,14 @@ func ApplyClockFault(c *clock.Clock, at time.Duration, kind run.Kind, p scenario
 	case run.ResetsClock:
 		c.Reset(now)
 	default:
-		return scenarios.Refusal(kind)
+		return execution.Refusal(kind)
 	}
 	return nil
 }
 
 // GatheredOffset returns how far a clock is off at a true time if it has had only some faults, each at its
 // Injection.At. It leaves out what a strobe adds.
-func GatheredOffset(faults []scenarios.Injection, at time.Duration) (time.Duration, error) {
+func GatheredOffset(faults []execution.Injection, at time.Duration) (time.Duration, error) {
 	c := clock.New(0)
 	for _, fault := range faults {
 		if fault.Kind.Has(run.StrobesClock) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Node says where muster's node, or a program in its place, listens and finds its files.
@@ -18,7 +18,7 @@ type Node struct {
 }
 
 // Arguments returns the node's command line without the program. The scenario's own arguments come last, after more.
-func (n Node) Arguments(d scenarios.Deployment, more ...string) []string {
+func (n Node) Arguments(d execution.Deployment, more ...string) []string {
 	membership := []string{"--members", strings.Join(n.Members, ",")}
 	if d.Needs(run.NeedsMembersFile) {
 		membership = []string{"--members-file", n.MembersFile}
@@ -38,7 +38,7 @@ func (n Node) Arguments(d scenarios.Deployment, more ...string) []string {
 type Packages struct{ Node, Next, Tags string }
 
 // Record adds the packages to a run's options, and to the flags of the command that repeats it.
-func (p Packages) Record(ending *scenarios.Ending) {
+func (p Packages) Record(ending *execution.Ending) {
 	for _, given := range []struct{ option, flag, value string }{
 		{run.OptionNode, "--node", p.Node}, {run.OptionNext, "--node-next", p.Next}, {run.OptionTags, "--tags", p.Tags},
 	} {

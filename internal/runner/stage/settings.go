@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/registries"
 	"muster/scenarios"
@@ -13,7 +14,7 @@ import (
 // This file says what each node of a run is started with: the user's tuning, and what muster changes besides.
 
 // Tuning returns the tuning of a node. It has a Version only if the node imitates a release of Nacos.
-func Tuning(d scenarios.Deployment, node string, simulated bool) registries.Tuning {
+func Tuning(d execution.Deployment, node string, simulated bool) registries.Tuning {
 	c, load := d.Cluster, size.Run{Load: d.Load, Lasts: d.Lasts}
 	tuning := registries.Tuning{
 		Settings: c.SettingsOf(node), Arguments: c.Arguments, ServerDefaults: c.Defaults == scenarios.ServerDefaults,

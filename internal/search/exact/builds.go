@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/revision"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/changes"
@@ -140,7 +141,7 @@ func patience(s scenarios.Scenario) time.Duration {
 func jittered(
 	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed, jitter uint64, during Interval,
 ) (h model.History, _ error) {
-	err := partly(ctx, programs, s, seed, func(running *scenarios.Execution, world *sim.World) error {
+	err := partly(ctx, programs, s, seed, func(running *execution.Execution, world *sim.World) error {
 		if running.To(ctx, during.From) == nil { // an early end is part of the history
 			world.ReseedNetwork(jitter)
 			_ = running.To(ctx, during.To)

@@ -9,6 +9,7 @@ import (
 
 	"muster/checker"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
@@ -37,7 +38,7 @@ type Made struct {
 // Make makes a run and judges it. An error means a problem on the host, not a failed run.
 func Make(ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64) (m Made, _ error) {
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
+	running, err := execution.BeginJob(ctx, stage, scenarios.Job{Scenario: s, Seed: seed, Folder: execution.NoFolder})
 	if err != nil {
 		return m, err
 	}
@@ -58,10 +59,10 @@ func Make(ctx context.Context, programs *simulated.Programs, s scenarios.Scenari
 // partly begins a run in memory, lets drive advance it, and discards it.
 func partly(
 	ctx context.Context, programs *simulated.Programs, s scenarios.Scenario, seed uint64,
-	drive func(*scenarios.Execution, *sim.World) error,
+	drive func(*execution.Execution, *sim.World) error,
 ) error {
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
+	running, err := execution.BeginJob(ctx, stage, scenarios.Job{Scenario: s, Seed: seed, Folder: execution.NoFolder})
 	if err == nil {
 		err = errors.Join(drive(running, stage.World()), running.Abandon())
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/execution"
 	"muster/internal/search/changes"
 	"muster/model/difference"
 	"muster/scenarios"
@@ -72,7 +73,7 @@ func (b *Builds) Suspects(
 	}
 	var steps []sim.ProbeStep
 	stepped := b.Changed.WithSteps()
-	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *scenarios.Execution, world *sim.World) error {
+	err := partly(ctx, stepped, b.WithDefects(s), seed, func(running *execution.Execution, world *sim.World) error {
 		_ = running.To(ctx, p.Machines.To) // an early end leaves the steps until then
 		steps = world.Steps(stepped.Examined())
 		return nil

@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/search"
-	"muster/scenarios"
 	"muster/sim"
 )
 
@@ -20,7 +20,7 @@ type Coverage struct {
 }
 
 // coverageOf returns what a finished run has reached.
-func coverageOf(ended *scenarios.Execution) (c Coverage) {
+func coverageOf(ended *execution.Execution) (c Coverage) {
 	faults := ended.Injections()
 	for _, hit := range ended.Stage().(*simulated.Stage).Hits() {
 		c.Reached.Add(hit.Probe)

@@ -17,6 +17,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
@@ -391,7 +392,7 @@ func TestFixedBugsStayFixed(t *testing.T) {
 
 // judged runs a case, and returns its verdicts.
 func judged(t *testing.T, c Case) map[verdict.Property]verdict.Verdict {
-	running, err := opened(t, t.TempDir()).begin(t.Context(), c, scenarios.NoFolder)
+	running, err := opened(t, t.TempDir()).begin(t.Context(), c, execution.NoFolder)
 	require.NoError(t, err)
 	result, _ := runner.Conclude(t.Context(), running)
 	require.NoError(t, result.Err)

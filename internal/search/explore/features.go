@@ -7,10 +7,10 @@ import (
 
 	"muster/checker"
 	"muster/checker/signature"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/search"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // Feature is a unit of coverage that a run reached, in the form "sort: description". It names no node and no time.
@@ -40,7 +40,7 @@ type Moment struct {
 var unvaried = []string{runbookCase, modeledCase, applicationCase, tourCase}
 
 // observe sets the features of the entry's run, and the moments at which a fault could be aimed.
-func (e *Entry) observe(ended *scenarios.Execution, in checker.Input) error {
+func (e *Entry) observe(ended *execution.Execution, in checker.Input) error {
 	var events []search.Event
 	nodes := in.Run.Nodes()
 	for _, node := range nodes {

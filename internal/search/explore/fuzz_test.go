@@ -10,6 +10,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/model"
 	"muster/scenarios"
 )
@@ -41,7 +42,7 @@ func TestFuzzCasesAreValidAndSurviveTheirFiles(t *testing.T) {
 func TestTheNodeServesManyRequestsOfAFuzzCase(t *testing.T) {
 	c, possible := Space{Profile: scenarios.Nacos2}.drawFuzz(false, rand.New(rand.NewPCG(1, 1)))
 	require.True(t, possible)
-	running, err := opened(t, t.TempDir()).begin(t.Context(), c, scenarios.NoFolder)
+	running, err := opened(t, t.TempDir()).begin(t.Context(), c, execution.NoFolder)
 	require.NoError(t, err)
 	result, in := runner.Conclude(t.Context(), running)
 	asserted, _ := result.Verdict(verdict.Asserted)

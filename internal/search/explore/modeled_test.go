@@ -8,7 +8,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
-	"muster/scenarios"
+	"muster/internal/runner/execution"
 )
 
 func TestTheNodeAgreesWithTheModelOnGeneratedRequests(t *testing.T) {
@@ -16,7 +16,7 @@ func TestTheNodeAgreesWithTheModelOnGeneratedRequests(t *testing.T) {
 	require.True(t, possible)
 	again, _ := Space{}.drawModeled(rand.New(rand.NewPCG(1, 1)))
 	require.Equal(t, c, again)
-	running, err := opened(t, t.TempDir()).begin(t.Context(), c, scenarios.NoFolder)
+	running, err := opened(t, t.TempDir()).begin(t.Context(), c, execution.NoFolder)
 	require.NoError(t, err)
 	result, _ := runner.Conclude(t.Context(), running)
 	for _, v := range result.Verdicts {

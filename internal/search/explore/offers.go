@@ -12,6 +12,7 @@ import (
 	"muster/checker"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/scenarios"
@@ -127,7 +128,8 @@ func serves(ctx context.Context, programs *simulated.Programs, c Case) (bool, er
 		return false, err
 	}
 	stage := simulated.New(programs, simulated.Options{Trace: trace.None})
-	running, err := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: scenarios.NoFolder}.Begin(ctx, stage)
+	job := scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: execution.NoFolder}
+	running, err := execution.BeginJob(ctx, stage, job)
 	if err != nil {
 		return false, err
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model"
@@ -45,8 +46,8 @@ func TestATrialShowsWhichTimeoutsApplied(t *testing.T) {
 	c := offers[slices.IndexFunc(offers, func(o offer) bool { return o.name == ownTimeouts })].trial()
 	for _, c.variety().Leases = range []bool{true, false} {
 		stage := simulated.New(programs, simulated.Options{})
-		running, err := scenarios.Begin(t.Context(), stage,
-			runnertest.Resolved(t, c.Scenario, c.Seed), scenarios.NoFolder)
+		running, err := execution.Begin(t.Context(), stage,
+			runnertest.Resolved(t, c.Scenario, c.Seed), execution.NoFolder)
 		require.NoError(t, err)
 		_, in := runner.Conclude(t.Context(), running)
 		require.Equal(t, !c.variety().Leases, expiresByDefault(t.Context(), in))

@@ -12,6 +12,7 @@ import (
 	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/scenarios"
@@ -76,16 +77,16 @@ func (s *Search) run(ctx context.Context, r round) ([]Entry, error) {
 	return entries, nil
 }
 
-func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*scenarios.Execution, error) {
+func (s *Search) begin(ctx context.Context, c Case, folder run.Folder) (*execution.Execution, error) {
 	stage := simulated.New(s.programs, simulated.Options{Trace: trace.None})
 	c.Scenario.Known = s.options.Known
-	return scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: folder}.Begin(ctx, stage)
+	return execution.BeginJob(ctx, stage, scenarios.Job{Scenario: c.Scenario, Seed: c.Seed, Folder: folder})
 }
 
 // fork advances the trunk to the branch's fork point, and returns the branch's run.
 func (s *Search) fork(
-	ctx context.Context, trunk *scenarios.Execution, b branch, to run.Folder,
-) (*scenarios.Execution, error) {
+	ctx context.Context, trunk *execution.Execution, b branch, to run.Folder,
+) (*execution.Execution, error) {
 	if err := trunk.To(ctx, b.at); err != nil {
 		return nil, err
 	}
@@ -93,12 +94,12 @@ func (s *Search) fork(
 		return s.begin(ctx, b.Case, to)
 	}
 	b.Scenario.Known = s.options.Known
-	return scenarios.Job{Scenario: b.Scenario, Seed: b.Seed, Folder: to}.Fork(trunk)
+	return trunk.ForkJob(scenarios.Job{Scenario: b.Scenario, Seed: b.Seed, Folder: to})
 }
 
 // conclude completes a run and judges it. An error means a problem on the host, not a failed run.
 func (s *Search) conclude(
-	ctx context.Context, running *scenarios.Execution, folder run.Folder, c Case, known Coverage,
+	ctx context.Context, running *execution.Execution, folder run.Folder, c Case, known Coverage,
 ) (Entry, error) {
 	result, in := runner.Conclude(ctx, running)
 	if err := cmp.Or(ctx.Err(), result.Err); err != nil {
@@ -119,7 +120,7 @@ func (s *Search) conclude(
 
 // entryOf returns the entry of a judged run.
 func entryOf(
-	running *scenarios.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
+	running *execution.Execution, c Case, known Coverage, result runner.Result, in checker.Input,
 ) (Entry, error) {
 	entry := Entry{Case: c, Known: knownfile.Count(result.Verdicts), missed: c.Scenario.MissedCall(in.Plan)}
 	entry.Coverage = coverageOf(running).without(known)

@@ -8,6 +8,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model"
@@ -22,8 +23,8 @@ func TestAWatcherReturnsToItsNode(t *testing.T) {
 	}, writers, watchers)
 	for _, protocol := range []model.Protocol{model.HTTP, model.GRPC} {
 		stage := simulated.New(programs, simulated.Options{})
-		running, err := scenarios.Begin(t.Context(), stage,
-			runnertest.Resolved(t, c.Scenario.Over(protocol), c.Seed), scenarios.NoFolder)
+		running, err := execution.Begin(t.Context(), stage,
+			runnertest.Resolved(t, c.Scenario.Over(protocol), c.Seed), execution.NoFolder)
 		require.NoError(t, err)
 		result, in := runner.Conclude(t.Context(), running)
 		pushed, _ := result.Verdict(verdict.Pushed)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -19,8 +20,8 @@ const maxTrunks = 4
 // copy of the run. Later scenarios with that beginning are forked from the copy. Each result is the same as that of a
 // run from the start.
 type Forks struct {
-	// NewStage returns a stage that is a scenarios.Forker.
-	NewStage func() scenarios.Stage
+	// NewStage returns a stage that is a execution.Forker.
+	NewStage func() execution.Stage
 	Seed     uint64
 
 	last   *scenarios.Scenario
@@ -29,11 +30,11 @@ type Forks struct {
 
 // trunk is a paused run.
 type trunk struct {
-	*scenarios.Execution
+	*execution.Execution
 	scenario scenarios.Scenario
 }
 
-// Drive is like scenarios.Drive.
+// Drive is like execution.Drive.
 func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Folder) (run.Run, error) {
 	running, err := f.Begin(ctx, s, folder)
 	if err != nil {
@@ -42,8 +43,8 @@ func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Fold
 	return running.Finish(ctx)
 }
 
-// Begin is like scenarios.Begin, but the run may have advanced. Either all runs have scenarios.NoFolder, or none.
-func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*scenarios.Execution, error) {
+// Begin is like execution.Begin, but the run may have advanced. Either all runs have execution.NoFolder, or none.
+func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*execution.Execution, error) {
 	running, err := f.resume(ctx, s, s.Lasts, folder)
 	if err != nil {
 		return nil, err
@@ -59,8 +60,8 @@ func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Fold
 // before that time is returned as it is.
 func (f *Forks) Branch(
 	ctx context.Context, s scenarios.Scenario, at time.Duration, seed uint64,
-) (*scenarios.Execution, error) {
-	running, err := f.resume(ctx, s, at, scenarios.NoFolder)
+) (*execution.Execution, error) {
+	running, err := f.resume(ctx, s, at, execution.NoFolder)
 	if err != nil {
 		return nil, err
 	}
@@ -70,11 +71,11 @@ func (f *Forks) Branch(
 	}
 	defer running.Stage().Close()
 	defer running.Abandon()
-	return scenarios.Job{Scenario: s, Seed: seed, Folder: scenarios.NoFolder}.Fork(running)
+	return running.ForkJob(scenarios.Job{Scenario: s, Seed: seed, Folder: execution.NoFolder})
 }
 
 // advance runs until a time, unless that has passed, and keeps a copy. End repeats an error of the run.
-func (f *Forks) advance(ctx context.Context, running *scenarios.Execution, s scenarios.Scenario, at time.Duration) {
+func (f *Forks) advance(ctx context.Context, running *execution.Execution, s scenarios.Scenario, at time.Duration) {
 	if at > running.Now() && running.To(ctx, at) == nil {
 		_ = f.keep(running, s) // without the copy, later runs only take longer
 	}
@@ -83,8 +84,8 @@ func (f *Forks) advance(ctx context.Context, running *scenarios.Execution, s sce
 // resume forks the latest trunk that a scenario shares up to a time, or else starts a new run.
 func (f *Forks) resume(
 	ctx context.Context, s scenarios.Scenario, until time.Duration, folder run.Folder,
-) (*scenarios.Execution, error) {
-	var latest *scenarios.Execution
+) (*execution.Execution, error) {
+	var latest *execution.Execution
 	for _, t := range f.trunks {
 		if t.Now() <= min(until, divergence(t.scenario, s)) && (latest == nil || t.Now() > latest.Now()) {
 			latest = t.Execution
@@ -92,14 +93,14 @@ func (f *Forks) resume(
 	}
 	job := scenarios.Job{Scenario: s, Seed: f.Seed, Folder: folder}
 	if latest != nil {
-		return job.Fork(latest)
+		return latest.ForkJob(job)
 	}
-	return job.Begin(ctx, f.NewStage())
+	return execution.BeginJob(ctx, f.NewStage(), job)
 }
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
-func (f *Forks) keep(running *scenarios.Execution, s scenarios.Scenario) error {
-	folder := scenarios.NoFolder
+func (f *Forks) keep(running *execution.Execution, s scenarios.Scenario) error {
+	folder := execution.NoFolder
 	if running.Folder() != folder {
 		path, err := os.MkdirTemp("", "muster-shrink-")
 		if err != nil {
@@ -128,7 +129,7 @@ func (f *Forks) release(count int) (err error) {
 }
 
 func remove(folder run.Folder) error {
-	if folder == scenarios.NoFolder {
+	if folder == execution.NoFolder {
 		return nil
 	}
 	return os.RemoveAll(string(folder))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/reduce"
@@ -26,7 +27,7 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	s.Load.WarmUp, s.Load.Stop, s.Load.OperationsPerSecond = 2*second, 0, 10
 	folder, scratch := run.Folder(t.TempDir()), t.TempDir()
 	t.Setenv("TMPDIR", scratch)
-	forks := reduce.Forks{Seed: 7, NewStage: func() scenarios.Stage {
+	forks := reduce.Forks{Seed: 7, NewStage: func() execution.Stage {
 		return simulated.New(programs, simulated.Options{Trace: trace.None})
 	}}
 	at, leader := scenarios.At, scenarios.Leader
@@ -48,7 +49,7 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	} {
 		s.Plan, s.Lasts, s.Cluster.Nodes = c.plan, c.lasts, c.nodes
 		stage := forks.NewStage()
-		want, err := scenarios.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), folder)
+		want, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), folder)
 		require.NoError(t, err, c.name)
 		require.NoError(t, stage.Close())
 		got, err := forks.Drive(t.Context(), s, folder)

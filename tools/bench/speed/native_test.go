@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/live"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
@@ -127,10 +128,10 @@ func nativeLoad50(b *testing.B) {
 	require.NoError(b, err)
 	endless := load50
 	endless.Lasts, endless.Load.Stop = time.Hour, time.Hour
-	begin := func(stage scenarios.Stage) *scenarios.Execution {
+	begin := func(stage execution.Stage) *execution.Execution {
 		folder := run.Folder(b.TempDir())
 		b.Cleanup(func() { require.NoError(b, stage.Close()) })
-		execution, err := scenarios.Begin(b.Context(), stage, runnertest.Resolved(b, endless, 1), folder)
+		execution, err := execution.Begin(b.Context(), stage, runnertest.Resolved(b, endless, 1), folder)
 		require.NoError(b, err)
 		require.NoError(b, execution.To(b.Context(), execution.Now()+settle))
 		return execution
@@ -145,7 +146,7 @@ func nativeLoad50(b *testing.B) {
 
 	canceled, cancel := context.WithCancel(b.Context())
 	cancel()
-	rate := func(execution *scenarios.Execution) float64 {
+	rate := func(execution *execution.Execution) float64 {
 		ran, err := execution.End(canceled)
 		require.ErrorIs(b, err, context.Canceled)
 		return float64(ran.HistoryRecords) / (ran.Lasted - endless.Load.WarmUp).Seconds()

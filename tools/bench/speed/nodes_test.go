@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model"
@@ -132,7 +133,7 @@ func drive(b *testing.B, programs *simulated.Programs, scenario scenarios.Scenar
 	var ran run.Run
 	took := cost(b, func() {
 		var err error
-		ran, err = scenarios.Drive(b.Context(), stage, runnertest.Resolved(b, scenario, 1), folder)
+		ran, err = execution.Drive(b.Context(), stage, runnertest.Resolved(b, scenario, 1), folder)
 		require.NoError(b, err)
 	})
 	require.NoError(b, stage.Close())

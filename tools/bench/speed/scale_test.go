@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
@@ -113,7 +114,7 @@ func simulateAndMeasure(
 	peak := peakMegabytes(b, func() {
 		stage := simulated.New(programs, simulated.Options{})
 		var err error
-		ran, err = scenarios.Drive(b.Context(), stage, runnertest.Resolved(b, scenario, 1), folder)
+		ran, err = execution.Drive(b.Context(), stage, runnertest.Resolved(b, scenario, 1), folder)
 		require.NoError(b, err)
 		require.NoError(b, stage.Close())
 	})

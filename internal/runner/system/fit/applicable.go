@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"
@@ -91,14 +92,14 @@ func registersPersistent(script model.Scripted) bool {
 	return registers && !script.Ephemeral
 }
 
-// Takes returns an error that wraps scenarios.ErrUnsupported for a fault that only muster's own node supports, and
+// Takes returns an error that wraps execution.ErrUnsupported for a fault that only muster's own node supports, and
 // for an upgrade, which needs a second version.
 func Takes(kind run.Kind) error {
 	if kind.Has(run.ChangesBuild) {
-		return fmt.Errorf("%w: name the version to upgrade to with --node-next", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: name the version to upgrade to with --node-next", execution.ErrUnsupported)
 	}
 	if kind.Family() == run.MembershipFamily || kind.Family() == run.DefectFamily || kind.Has(run.ChangesAddress) {
-		return fmt.Errorf("%w: this fault requires muster's own node", scenarios.ErrUnsupported)
+		return fmt.Errorf("%w: this fault requires muster's own node", execution.ErrUnsupported)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/stage"
 	"muster/internal/runner/system"
 	"muster/model"
@@ -21,7 +22,7 @@ func Assess(of system.Description, scenario scenarios.Scenario) (all registries.
 	assess := of.Server.Settings.Assess
 	simulated := of.Placement.IsSimulated()
 	c := scenario.Cluster
-	d := scenarios.Deployment{Cluster: c, Load: scenario.Load, Lasts: scenario.Lasts}
+	d := execution.Deployment{Cluster: c, Load: scenario.Load, Lasts: scenario.Lasts}
 	tuning := stage.Tuning(d, "", simulated)
 	tuning.Settings = nil
 	tuning.Arguments = nil

@@ -37,10 +37,11 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	return s, nil
 }
 
-// withoutDefaultProbes removes the catalog's verdict on the servers of its steady calls.
-func withoutDefaultProbes(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
+// withoutDefaultProbes removes the servers that muster has added to the steady calls, and the verdict on them.
+func withoutDefaultProbes(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
 	if s.IsDefault("expect") && s.Load.Servers == 0 {
 		s.Expect = s.Expect.Without(verdict.Probed)
+		s = s.Scheduled(SystemOf(d, s))
 	}
 	return s, nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"muster/checker/history"
+	"muster/internal/runner/execution"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model/run"
@@ -65,7 +66,7 @@ func (s *System) Supported(
 
 // nodeFlagsKey returns a key that is equal for scenarios that start their nodes with the same flags.
 func nodeFlagsKey(s scenarios.Scenario) string {
-	d := scenarios.Deployment{Faults: s.Plan.Kinds()}
+	d := execution.Deployment{Faults: s.Plan.Kinds()}
 	return fmt.Sprint(d.Needs(run.NeedsMembersFile), d.Needs(run.NeedsFailpointsFile),
 		s.Cluster.Accounts != nil, s.Cluster.Arguments, s.Cluster.Settings)
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/fakeclock"
 	"muster/internal/runner/live"
 	"muster/internal/runner/programs"
@@ -45,13 +46,13 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 	}
 	s := &System{Resolved: spec, Workload: options.Programs.Workload}
 	if !spec.Can.StartNodes {
-		s.NewStage = func(simulated.Options) scenarios.Stage { return s.newTarget(log) }
+		s.NewStage = func(simulated.Options) execution.Stage { return s.newTarget(log) }
 		return s, nil
 	}
 	if spec.Server.Is(system.KindFile) {
 		options.Programs.Registry = options.Release.Fetched // so that runs record its hash
 	}
-	s.NewStage = func(simulated.Options) scenarios.Stage { return live.New(spec.Description, options) }
+	s.NewStage = func(simulated.Options) execution.Stage { return live.New(spec.Description, options) }
 	s.Made = func(_ context.Context, r run.Run, j scenarios.Job, _ simulated.Options) bool {
 		nextIsCheckout := spec.Server.Next != nil && checkout.Is(spec.Server.Next.Version)
 		mayHaveChanged := spec.Checkout() != "" || nextIsCheckout

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
@@ -29,7 +30,7 @@ func Simulated(spec source.Resolved, built *simulated.Programs) *System {
 	return &System{
 		Resolved: spec, Programs: built, edits: new(edits),
 		modules:  modules{server: server, clients: clients},
-		NewStage: func(options simulated.Options) scenarios.Stage { return simulated.New(built, options) },
+		NewStage: func(options simulated.Options) execution.Stage { return simulated.New(built, options) },
 		Made: func(ctx context.Context, r run.Run, j scenarios.Job, options simulated.Options) bool {
 			return built.Repeats(ctx, r, j.Scenario, options)
 		},

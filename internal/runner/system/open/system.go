@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
@@ -20,7 +21,7 @@ import (
 type System struct {
 	source.Resolved
 	// NewStage returns the stage for one run. Live stages ignore the options.
-	NewStage func(simulated.Options) scenarios.Stage
+	NewStage func(simulated.Options) execution.Stage
 	// Made reports whether this build would repeat a finished run if it ran the job. It is nil if that cannot be known.
 	Made func(context.Context, run.Run, scenarios.Job, simulated.Options) bool
 	// Programs are the guests of a simulated system, and nil for a live one.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
 	"muster/model/cache"
@@ -53,7 +54,7 @@ func (s *System) try(ctx context.Context, log io.Writer) error {
 	}
 	defer os.RemoveAll(scratch)
 	folder, stage := run.Folder(scratch), s.NewStage(simulated.Options{})
-	ran, err := scenarios.Drive(ctx, trialStage{stage, patience}, resolved, folder)
+	ran, err := execution.Drive(ctx, trialStage{stage, patience}, resolved, folder)
 	unclosed := stage.Close()
 	if err = s.diagnose(folder, ran, err); err == nil || ctx.Err() != nil {
 		return cmp.Or(ctx.Err(), unclosed)
@@ -99,11 +100,11 @@ func keepFailedCheck(folder, name string) (string, error) {
 
 // trialStage is a stage whose clients only try each call.
 type trialStage struct {
-	scenarios.Stage
+	execution.Stage
 	patience time.Duration
 }
 
-func (t trialStage) Boot(ctx context.Context, d scenarios.Deployment, r *scenarios.Recorder) ([]run.Machine, error) {
+func (t trialStage) Boot(ctx context.Context, d execution.Deployment, r *execution.Recorder) ([]run.Machine, error) {
 	d.Trial = t.patience
 	return t.Stage.Boot(ctx, d, r)
 }

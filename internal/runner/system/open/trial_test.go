@@ -12,19 +12,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
 	"muster/model/run"
-	"muster/scenarios"
 )
 
 // unbootable is a stage that fails to start, and records whether it was closed.
 type unbootable struct {
-	scenarios.Stage
+	execution.Stage
 	closed bool
 }
 
-func (*unbootable) Boot(context.Context, scenarios.Deployment, *scenarios.Recorder) ([]run.Machine, error) {
+func (*unbootable) Boot(context.Context, execution.Deployment, *execution.Recorder) ([]run.Machine, error) {
 	return nil, errors.New("out of tea")
 }
 
@@ -39,7 +39,7 @@ func TestFirstCheckLeavesOnlyItsLogsInTheCache(t *testing.T) {
 	t.Setenv("HOME", cache)
 	t.Setenv("XDG_CACHE_HOME", cache)
 	stage := &unbootable{Stage: simulated.New(new(simulated.Programs), simulated.Options{})}
-	s := System{NewStage: func(simulated.Options) scenarios.Stage { return stage }}
+	s := System{NewStage: func(simulated.Options) execution.Stage { return stage }}
 	s.Description = system.OwnNode()
 	require.ErrorContains(t, s.try(t.Context(), io.Discard), "out of tea\nThe logs of that run are in "+cache)
 	require.True(t, stage.closed)
