@@ -129,6 +129,17 @@ func (s Scenario) Family() (Family, bool) {
 	return all[i], true
 }
 
+// Hurried returns a branch with a quarter of its bounds for a recovery, and the shorter length that those need. A healthy
+// cluster usually meets them. A pass then implies one with the whole bounds, and spares most of the wait.
+func (s Scenario) Hurried() Scenario {
+	bounds := s.Bounds.OrDefaults()
+	s.Bounds.Converge = bounds.Converge / 4
+	s.Bounds.Detect = min(bounds.Detect, s.Bounds.Converge)
+	s.Bounds.Elect = min(bounds.Elect, s.Bounds.Converge)
+	s.Lasts = min(s.Lasts, max(s.Load.Stop, s.after(s.lastFault(), s.Bounds.Converge)+s.witnessTime()))
+	return s
+}
+
 // ForkTime returns the latest time at which the run of a branch can be forked from that of its member.
 func (s Scenario) ForkTime(member Scenario) time.Duration {
 	shared := 0

@@ -187,6 +187,12 @@ func (e expansion) finish(ctx context.Context, s started) outcome {
 	}
 	o := outcome{trial: s.trial}
 	o.Result, _ = Conclude(ctx, running)
+	if s.isBranch && severityOf(o.Result) > passed { // its fork was hurried
+		if running, err = e.begin(ctx, s.Scenario, false); err != nil {
+			return outcome{trial: s.trial, Result: Result{Err: err}}
+		}
+		o.Result, _ = Conclude(ctx, running)
+	}
 	if surveys {
 		o.sites = running.Stage().(*simulated.Stage).Sites(s.Scenario.Cluster.Nodes + s.Scenario.Cluster.Spares)
 	}
@@ -221,7 +227,9 @@ func (t *trunk) fork(ctx context.Context, branch trial) (_ *execution.Execution,
 			return nil, err
 		}
 	}
-	return t.running.ForkJob(scenarios.Job{Scenario: branch.Scenario, Seed: t.seed, Folder: execution.NoFolder})
+	return t.running.ForkJob(scenarios.Job{
+		Scenario: branch.Scenario.Hurried(), Seed: t.seed, Folder: execution.NoFolder,
+	})
 }
 
 func (t *trunk) close() {
