@@ -200,3 +200,26 @@ func TestAPollThatWaitedInAPausedNodeProvesNoNewOne(t *testing.T) {
 		{"without the tolerance", learns(75).tolerating(), Violated, "s1"},
 	})
 }
+
+func TestAListFromOneSideOfACutMayLastUntilTheNextPoll(t *testing.T) {
+	a, east := with(instance(1, "1")), with(instance(2, "1"), inTheEast)
+	// Only n1 lists east, from 35 s to 40 s. The subscriber holds it until some time.
+	holds := func(s *sketch, until float64, listed ...model.Instance) *sketch {
+		s.observes("n1", 0, 35, a).observes("n1", 35, 40, a, east).observes("n1", 40, 120, a).
+			observes("n2", 0, 120, listed...).observes("n3", 0, 120, listed...).pushed("s1", 2, a)
+		if len(listed) == 0 {
+			s.pushed("s1", 32)
+		}
+		return s.pushed("s1", 36, a, east).pushed("s1", until, a)
+	}
+	cut := func() *sketch { return ephemeralSketch(120).fault("isolate", 10, 90) }
+	checkExamples(t, Pushed, []example{
+		{"until the next poll", holds(cut(), 46, a), Holds, ""},
+		{"longer", holds(cut(), 58, a), Violated, "10.0.0.2:80#east"},
+		{"after an empty list", holds(cut(), 52), Holds, ""},
+		{"longer than its backoff", holds(cut(), 75), Violated, "10.0.0.2:80#east"},
+		{"without a cut", holds(ephemeralSketch(120), 46, a), Violated, "10.0.0.2:80#east"},
+		{"over a connection", holds(cut().speaking(model.GRPC, "nacos2"), 46, a), Violated, "10.0.0.2:80#east"},
+		{"polling one node", holds(cut().announces(model.Subscribed, 1, ""), 46, a), Violated, "10.0.0.2:80#east"},
+	})
+}

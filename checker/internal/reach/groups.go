@@ -108,8 +108,8 @@ func newGroups(in history.Input) *Groups {
 	}
 	g.slowSetUps = ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips)
 	g.findFailedSetUps(in.History)
-	g.Pollers = pollersOf(in, g)
 	g.PushLease = cmp.Or(in.Traits().PushLease, 3*PollInterval)
+	g.Pollers = pollersOf(in, g)
 	return g
 }
 

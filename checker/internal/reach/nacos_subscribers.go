@@ -36,6 +36,9 @@ type Poller struct {
 	// other lists.
 	emptyPeriods      []facts.Span
 	nonEmptyListTimes []time.Duration
+	// oneSidedPeriods are the periods in which it holds a list that another node may never have had. Each begins just
+	// after the list arrives.
+	oneSidedPeriods []facts.Span
 	// ListTimes are the times of all its lists.
 	ListTimes []time.Duration
 	// UnansweredPolls are the polls that failed before its first instance, or during a fault. Timeouts are the other
@@ -73,6 +76,11 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 		p.IsPolling = p.IsPolling || s.Polls || !g.UsesConnection(s.Client)
 		for i, push := range s.Pushes {
 			p.ListTimes = append(p.ListTimes, push.Answered)
+			// A node knows a subscriber for at least one lease.
+			held := facts.Span{From: max(push.Answered+1, s.Span.From+g.PushLease-g.Load.Timeout), To: s.Until(i) - 1}
+			if held.From < held.To && g.isOneSided(*push) {
+				p.oneSidedPeriods = append(p.oneSidedPeriods, held)
+			}
 			if len(push.Listed) > 0 {
 				p.nonEmptyListTimes = append(p.nonEmptyListTimes, push.Answered)
 				continue
@@ -84,7 +92,7 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 				vacant[of] = g.emptyAtNodes(s.Service, s.Filter)
 			}
 			unseen := facts.Span{From: push.Answered, To: push.Answered + g.Load.ObserveInterval + g.Bounds.Sync}
-			held := facts.Span{From: max(push.Answered, subscribed+firstPoll), To: s.Until(i)}
+			held = facts.Span{From: max(push.Answered, subscribed+firstPoll), To: s.Until(i)}
 			p.emptyPeriods = append(p.emptyPeriods,
 				held.Within(facts.Joined(append(slices.Clip(held.Among(vacant[of])), unseen)))...)
 		}
@@ -129,6 +137,22 @@ func pollersOf(in history.Input, g *Groups) map[facts.Place]Poller {
 		}
 	}
 	return all
+}
+
+// isOneSided reports whether a subscriber that draws its nodes got a list from a node that may differ from another.
+// A script polls one node. So does a subscriber that announces its polls, whose lists name no sender.
+func (g *Groups) isOneSided(push facts.View) bool {
+	sender, known := g.Numbers[push.Sender]
+	if !known || g.staysAtNode(push.Client) || !g.isBalanced(push.Client) {
+		return false
+	}
+	e := &g.Epochs[g.At(push.Answered)]
+	for node := range e.RunningNodes.All() {
+		if !e.PromptPeers[node].Has(sender) {
+			return true
+		}
+	}
+	return false
 }
 
 // emptyAtNodes returns the periods in which a node may have listed no instance that passes a filter.
@@ -235,7 +259,20 @@ func (g *Groups) Outages(client string) []facts.Span {
 
 // ForgottenPeriods returns the periods in which no node may know of a subscriber, because it polls too rarely. A poll
 // that failed during one of the stalls may still arrive at that stall's end.
+//
+// It also returns the time from a one-sided list to the next poll. Its sender may forget the subscriber at any moment,
+// and the node that knows the subscriber then has no change to push:
+//
+//	n1, cut off   -  -  -  -  -  -  -  -  -  -
+//	n2            -  a  a  a  a  -  -  -  -  -
+//	subscriber    -  a  a  a  a  a  a  a  -  -
+//	              ↑ polls n1  ↑           ↑ polls again
+//	                          n2's lease ends
 func (g *Groups) ForgottenPeriods(of Poller, outages, stalls []facts.Span) (all []facts.Span) {
+	for _, held := range of.oneSidedPeriods {
+		held.To = min(held.To, g.Latest(held.From, PollInterval+g.Load.Timeout))
+		all = append(all, held)
+	}
 	failing := facts.Span{From: LongAgo, To: LongAgo} // from the first failure in a row to the next poll
 	for _, p := range facts.Joined(slices.Concat(outages, of.emptyPeriods)) {
 		if p.From > failing.To {
@@ -259,6 +296,7 @@ func (g *Groups) ForgottenPeriods(of Poller, outages, stalls []facts.Span) (all 
 			polled := g.Latest(p.To, of.wait(firstPoll, facts.Span{From: failing.From, To: p.To})+g.Load.Timeout)
 			failing.To = min(failing.To, max(polled, of.nonEmptyListTimes[0]))
 		}
+		all = append(all, failing.Within(of.oneSidedPeriods)...)
 		if len(facts.Span{From: failing.From, To: p.To}.Among(outages)) > 0 {
 			all = append(all, facts.Span{From: p.From, To: failing.To})
 		} else if wait > g.PushLease {
