@@ -56,12 +56,12 @@ func TestAdviceDoesNotEditABuiltInScenario(t *testing.T) {
 		expected := map[Property]Outcome{Exercised: Holds, Expiry: Holds, Converged: Holds}
 		for _, v := range Judge(t.Context(), s.input(), expected) {
 			if v.Outcome == Undecided {
-				assert.NotRegexp(t, `(of|to|from) plan|load\.|lasts to|from (expect|sometimes)`, v.Reason)
+				assert.NotRegexp(t, `(of|to|from) plan|load\.|lasts to|from (expect|sometimes)|let the`, v.Reason)
 				assert.Contains(t, v.Reason, "try other seeds")
 			}
 		}
 		s.in.Run.Definition = ""
-		assert.Regexp(t, "(of|to) plan", s.judged(t, Exercised).Reason)
+		assert.Regexp(t, "to plan|let the isolate step", s.judged(t, Exercised).Reason)
 	}
 }
 

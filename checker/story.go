@@ -58,8 +58,8 @@ func precedentsOfMiss(precedents story.Precedents, v verdict.Verdict) verdict.Be
 	return before
 }
 
-// Advise returns the change of the run's scenario that is most likely to decide an undecided verdict. It removes one
-// obstacle, so the changed scenario may get further advice. It returns nothing if no change is known to help.
+// Advise returns all changes of the run's scenario that an undecided verdict is known to need. It returns nothing if no
+// change is known to help.
 func Advise(in Input, v verdict.Verdict) []story.Edit {
 	return adviceOn(in.indexed(), v).Edits
 }
@@ -75,19 +75,23 @@ func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
 	}
 	t, missed := reach.TimesOf(in), measure.MissedRateOf(in)
 	a := story.Adviser{
-		Property: v.Property, Cause: v.Cause, Subject: v.Subject, Run: in.Run, Plan: in.Plan, Load: load,
+		Property: v.Property, Run: in.Run, Plan: in.Plan, Load: load,
 		Bounds: storyBounds(in.Bounds), DefaultLinearize: history.DefaultBounds().Linearize,
 		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.SettledAt,
-		Recovers: reach.Recovers(in, v.Property), Obstacle: reach.Obstacle(in, v.Property),
-		Needed: exercise.Needed(in.Bounds, facts.Kind(v.Subject)), Saturated: missed != nil && missed.Peak > 0,
+		Recovers: reach.Recovers(in, v.Property), Obstacles: reach.Obstacles(in, v.Property),
+		Steps: exercise.IdleSteps(in, v), Saturated: missed != nil && missed.Peak > 0,
 	}
-	a.Step = exercise.IdleStep(in, v.Cause)
 	a.Bounds.ProbedDown = in.Bounds.ToNoticeOutage(load.Variety.Probe)
 	a.Invoked, a.Succeeded = exercise.CountOperations(in)
-	if in.Run.IsBuiltIn() {
-		return a.Advise().ForBuiltIn()
+	var advice story.Advice
+	for a.Cause, a.Subject = range exercise.Causes(in, v) {
+		a.Needed = exercise.Needed(in.Bounds, facts.Kind(a.Subject))
+		advice = a.AddTo(advice)
 	}
-	return a.Advise()
+	if in.Run.IsBuiltIn() {
+		return advice.ForBuiltIn()
+	}
+	return advice
 }
 
 func storyBounds(b history.Bounds) story.Bounds {

@@ -42,7 +42,11 @@ func edited(t *testing.T, scenario map[string]any, e story.Edit) {
 	parent, name := scenario, path[len(path)-1]
 	if e.Step != "" {
 		plan := scenario["plan"].([]any)
-		isMeant := func(step any) bool { return step.(map[string]any)["kind"] == string(e.Step) }
+		isMeant := func(step any) bool {
+			fields := step.(map[string]any)
+			at, err := time.ParseDuration(fields["at"].(string))
+			return err == nil && fields["kind"] == string(e.Step) && (at-e.At).Abs() < time.Second
+		}
 		parent = plan[slices.IndexFunc(plan, isMeant)].(map[string]any)
 	}
 	for _, key := range path[:len(path)-1] {
@@ -94,8 +98,8 @@ func requireProgress(t *testing.T, file map[string]any, e story.Edit) {
 	}
 }
 
-// follow changes a scenario, runs it and applies the advice, until the property holds. It returns the changed fields.
-// The advice must name the causes.
+// follow changes a scenario, runs it and applies the advice once, after which the property must hold. It returns the
+// changed fields. The advice must name the causes.
 func (c adviceCase) follow(t *testing.T, scenario string, causes ...string) (changed []string) {
 	var file map[string]any
 	require.NoError(t, yaml.Unmarshal([]byte(scenario), &file))
@@ -104,7 +108,6 @@ func (c adviceCase) follow(t *testing.T, scenario string, causes ...string) (cha
 			edited(t, file, story.Edit{Field: field, Value: value})
 		}
 	}
-	const maxEdits = 10
 	for {
 		text, err := yaml.Marshal(file)
 		require.NoError(t, err)
@@ -121,6 +124,7 @@ func (c adviceCase) follow(t *testing.T, scenario string, causes ...string) (cha
 			require.Equal(t, verdict.Holds, v.Outcome)
 			return changed
 		}
+		require.Empty(t, changed, "the first advice was not enough")
 		edits := checker.Advise(in, v)
 		require.NotEmpty(t, edits)
 		for _, cause := range causes {
@@ -132,7 +136,6 @@ func (c adviceCase) follow(t *testing.T, scenario string, causes ...string) (cha
 			edited(t, file, e)
 			changed = append(changed, strings.TrimSuffix(strings.TrimPrefix(e.Field, "load."), "[]"))
 		}
-		require.LessOrEqual(t, len(changed), maxEdits)
 	}
 }
 
@@ -199,6 +202,10 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 		{verdict.OneLeader, "cluster.nodes=3; lasts=200ms; load.warm_up=100ms", "lasts"},
 		{verdict.Released, calling + paused, "plan"},
 		{verdict.Exercised, calling + "bounds.min_operations=100", "operations_per_second"},
+		{verdict.Exercised, calling + "bounds.min_operations=100; sometimes=[member-down, leader-changed]",
+			"operations_per_second sometimes.member-down sometimes.leader-changed"},
+		{verdict.Durable, calling + observed + "cluster.nodes=3; load.warm_up=1s; lasts=7s; " +
+			"plan=[{at: 1.001s, fault: {kind: kill, on: [n1]}}, {at: 1.002s, fault: {kind: pause, on: [n2]}}]", "plan"},
 		{verdict.Exercised, calling + "expect.converged=holds", "ephemeral_clients"},
 		{verdict.Exercised, provider, "bounds.min_operations"},
 		{verdict.Exercised, calling + "sometimes=[member-down]", "sometimes.member-down"},
@@ -207,7 +214,7 @@ func TestFollowingRareAdviceDecidesTheVerdict(t *testing.T) {
 }
 
 func TestFollowingAdviceOnAStepWithoutEffectDecidesTheRun(t *testing.T) {
-	slow.Test(t, "it makes eight runs of a minute")
+	slow.Test(t, "it makes ten runs of a minute")
 	t.Parallel()
 	const cut = "{at: 15s, for: 15s, kind: isolate, on: n3}, "
 	for name, c := range map[string]struct{ file, field, cause string }{
@@ -224,6 +231,13 @@ func TestFollowingAdviceOnAStepWithoutEffectDecidesTheRun(t *testing.T) {
 			"plan: [{at: 15s, for: 15s, kind: kill, on: n3}, {at: 20s, for: 5s, kind: slow-disk, on: n3, delay: 1s}]",
 			"optional", `"kill n3" was in force`,
 		},
+		"several steps": {
+			"plan: [{at: 12s, for: 20s, kind: terminate, on: all}, " +
+				"{at: 13s, for: 5s, kind: slow-disk, on: n2, delay: 1s}, " +
+				"{at: 20s, for: 5s, kind: slow-disk, on: n3, delay: 1s}, " +
+				"{at: 22s, for: 30s, kind: slow-link, sides: [[follower], [others]], delay: 300ms}]",
+			"optional optional optional", "the slow-disk step at 20.0 s",
+		},
 		"datagrams that nobody sends": {
 			"load: {ephemeral_clients: 4}\nplan: [{at: 15s, for: 10s, kind: isolate, on: n3, udp: true}]",
 			"udp", "only datagrams",
@@ -232,7 +246,7 @@ func TestFollowingAdviceOnAStepWithoutEffectDecidesTheRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			changed := adviceCase{property: verdict.Exercised}.follow(t, "expect: {}\n"+c.file, c.cause)
-			require.Equal(t, []string{c.field}, changed)
+			require.Equal(t, strings.Fields(c.field), changed)
 		})
 	}
 }

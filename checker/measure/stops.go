@@ -40,7 +40,7 @@ func Stopped(in history.Input) conclude.Doubt {
 		return conclude.Doubt{}
 	}
 	cause := verdict.CauseLoadStopped
-	if reach.Obstacle(in, verdict.Available) != nil {
+	if len(reach.Obstacles(in, verdict.Available)) > 0 {
 		cause = verdict.CauseFaultRemains
 	}
 	return conclude.Doubtf(cause, "%s succeeded at no node from %s until the end, although enough nodes ran and were "+

@@ -38,18 +38,61 @@ func (a Advice) String() string {
 	if a.suspicion != "" {
 		text = "; " + a.suspicion
 	}
-	remedies := slices.DeleteFunc([]string{a.instruction, a.rewrite}, func(remedy string) bool { return remedy == "" })
+	if remedies := a.remedies(); len(remedies) > 0 {
+		text += "; to decide it, " + strings.Join(remedies, ", or ")
+	}
+	return text
+}
+
+// remedies returns the alternatives, the edits last.
+func (a Advice) remedies() []string {
 	var edits []string
 	for _, e := range a.Edits {
 		edits = append(edits, e.String())
 	}
-	if len(edits) > 0 {
-		remedies = append(remedies, words.ListOf(edits))
+	return distinct(a.instruction, a.rewrite, words.ListOf(edits))
+}
+
+// distinct returns the texts that are not empty, each once.
+func distinct(texts ...string) (all []string) {
+	for _, text := range texts {
+		if text != "" && !slices.Contains(all, text) {
+			all = append(all, text)
+		}
 	}
-	if len(remedies) > 0 {
-		text += "; to decide it, " + strings.Join(remedies, ", or ")
+	return all
+}
+
+// and returns the advice to follow both. It keeps an alternative only if that covers both.
+func (a Advice) and(b Advice) Advice {
+	suspicion := strings.Join(distinct(a.suspicion, b.suspicion), "; ")
+	both := func(first, second string) string {
+		if first == "" || second == "" {
+			return ""
+		}
+		return strings.Join(distinct(first, second), " and ")
 	}
-	return text
+	switch first, second := a.remedies(), b.remedies(); {
+	case len(first) == 0:
+		a = b
+	case len(second) == 0:
+	case len(a.Edits) > 0 && len(b.Edits) > 0:
+		kept := slices.DeleteFunc(slices.Clone(a.Edits), func(earlier Edit) bool {
+			return slices.ContainsFunc(b.Edits, func(e Edit) bool { return e.replaces(earlier) })
+		})
+		a = Advice{rewrite: both(a.rewrite, b.rewrite), Edits: append(kept, b.Edits...)}
+	default:
+		a = Advice{
+			instruction: both(a.instruction, b.instruction), rewrite: both(first[len(first)-1], second[len(second)-1]),
+		}
+	}
+	a.suspicion = suspicion
+	return a
+}
+
+// givesUp reports whether the advice is to no longer expect a property.
+func (a Advice) givesUp() bool {
+	return slices.ContainsFunc(a.Edits, func(e Edit) bool { return strings.HasPrefix(e.Field, "expect.") })
 }
 
 // unless returns advice to make edits, or none if met is true.
@@ -79,10 +122,10 @@ type Adviser struct {
 	End, LastStep, Settled time.Duration
 	// Recovers is set if a long enough run would end in a state in which the property can be judged.
 	Recovers bool
-	// Obstacle is the first fault that is never undone and keeps the property from being judged, or nil.
-	Obstacle *run.Injection
-	// Step is the step of the plan that was skipped or had no effect, if that is the Cause.
-	Step *run.Injection
+	// Obstacles are the faults that are never undone and keep the property from being judged.
+	Obstacles []run.Injection
+	// Steps are the steps of the plan that keep the verdict undecided, because they were skipped or had no effect.
+	Steps []run.Injection
 	// Invoked and Succeeded count the operations of each kind; the empty kind has the total. Needed is how many of the
 	// kind that Subject names must succeed.
 	Invoked, Succeeded map[facts.Kind]int
@@ -91,26 +134,47 @@ type Adviser struct {
 	Saturated bool
 }
 
-// Advise returns the advice of the first precondition that the scenario does not meet.
-func (a Adviser) Advise() Advice {
-	if a.judgesApplications() && a.Step == nil {
+// Advise returns the advice of all preconditions that the scenario does not meet.
+func (a Adviser) Advise() Advice { return a.AddTo(Advice{}) }
+
+// AddTo is Advise for a verdict that already has advice on its other causes. The steps come with the first cause.
+func (a Adviser) AddTo(earlier Advice) Advice {
+	if a.judgesApplications() && len(a.Steps) == 0 {
 		return a.onApplications()
 	}
-	return a.first(slices.Concat(byCause[a.Cause], preconditions[a.Property], []precondition{nodesAnswer})...)
+	advice := earlier.and(a.after(earlier.Edits).unmet(slices.Concat(byCause[a.Cause], preconditions[a.Property])...))
+	if !earlier.exists() {
+		for _, s := range a.Steps {
+			advice = advice.and(a.onIdleStep(s))
+		}
+	}
+	if !advice.exists() {
+		advice.suspicion = "no change of load, plan or lasts is known to decide it, so check in the report whether " +
+			"the nodes answered"
+	}
+	return advice
 }
 
 // precondition is something that a scenario needs for a verdict to be decided. The function returns the advice that
 // would provide it, or no advice if the scenario has it.
 type precondition func(Adviser) Advice
 
-// first returns the advice of the first precondition that is not met.
-func (a Adviser) first(preconditions ...precondition) Advice {
+// unmet returns the advice of the preconditions that are not met. Each assumes the edits of those before it, so advice
+// without edits is the last. Giving up is advised only if nothing else is.
+func (a Adviser) unmet(preconditions ...precondition) (all Advice) {
 	for _, check := range preconditions {
-		if found := check(a); found.exists() {
-			return found
+		switch found := check(a); {
+		case !found.exists():
+		case found.givesUp() && all.exists():
+			return all
+		case found.givesUp(), len(found.Edits) == 0:
+			return all.and(found)
+		default:
+			all = all.and(found)
+			a = a.after(found.Edits)
 		}
 	}
-	return Advice{}
+	return all
 }
 
 // byCause lists the preconditions that a cause points at, whatever the property. They come first.
@@ -119,8 +183,6 @@ var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseNoMajority:      {faultsEnd},
 	verdict.CauseLoadStopped:     {callsAfterRecovery},
 	verdict.CauseTooManyOrders:   {searchable},
-	verdict.CauseFaultSkipped:    {stepTakesEffect},
-	verdict.CauseFaultIdle:       {stepTakesEffect},
 	verdict.CauseFaultUnmet:      {hasOperations, callsMeetFaults},
 	verdict.CauseConditionMissed: {conditionsOccur},
 }
@@ -178,22 +240,20 @@ func otherwiseRemove(instruction string) precondition {
 	}
 }
 
-// nodesAnswer is the last resort, if the scenario meets all preconditions.
-func nodesAnswer(Adviser) Advice {
-	return Advice{suspicion: "no change of load, plan or lasts is known to decide it, so check in the report whether " +
-		"the nodes answered"}
-}
-
-// faultsEnd asks for a step that undoes a fault that keeps the run from settling, since no length of the run would
-// help.
-func faultsEnd(a Adviser) Advice {
+// faultsEnd asks for steps that undo the faults that keep the run from settling, since no length of the run would help.
+func faultsEnd(a Adviser) (advice Advice) {
 	blamed := a.Cause == verdict.CauseFaultRemains || a.Cause == verdict.CauseNoMajority
-	if a.Obstacle == nil || !blamed && a.Recovers {
+	mayRemain := !blamed && a.Recovers
+	if len(a.Obstacles) == 0 || mayRemain {
 		return Advice{}
 	}
-	at, undo := a.afterPlan(), a.Obstacle.Kind.UndoneBy()[0]
-	step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, *a.Obstacle))
-	return Advice{Edits: append([]Edit{step}, a.lasts(at+a.Bounds.Converge+2*a.Bounds.Sync).Edits...)}
+	at := a.afterPlan()
+	for _, s := range a.Obstacles {
+		undo := s.Kind.UndoneBy()[0]
+		step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, s))
+		advice = advice.and(Advice{Edits: []Edit{step}})
+	}
+	return advice.and(a.lasts(at + a.Bounds.Converge + 2*a.Bounds.Sync))
 }
 
 // targets returns the field "on" for a step of kind undo that ends the fault s. It is empty if that kind has no

@@ -12,47 +12,44 @@ import (
 	"muster/model/run"
 )
 
-// stepTakesEffect says why a step was skipped or had no effect, and how to change it. A run needs one fault with an
-// effect, so a step can be optional only beside such a fault.
-func stepTakesEffect(a Adviser) Advice {
-	if a.Step == nil {
-		return Advice{}
-	}
-	s, commands := *a.Step, a.Run.Options[run.OptionCommands]
+// onIdleStep says why a step was skipped or had no effect, and how to change it. A run needs one fault with an effect,
+// so a step can be optional only beside such a fault.
+func (a Adviser) onIdleStep(s run.Injection) Advice {
+	name, commands := stepName(s.Kind, s.At), a.Run.Options[run.OptionCommands]
 	effective, _ := facts.FaultsByEffect(a.Plan)
-	optional := unless(len(effective) == 0, Edit{Step: s.Kind, Field: "optional", Value: "true"}).Edits
+	optional := unless(len(effective) == 0, Edit{Step: s.Kind, At: s.At, Field: "optional", Value: "true"}).Edits
 	hider := slices.IndexFunc(effective, func(other run.Injection) bool { return hides(other, s) })
 	switch {
 	case facts.Unsupported(s):
-		return Advice{instruction: "use a stage and a system that support the fault", rewrite: "remove it from plan"}
+		return Advice{instruction: "use a stage and a system that support the fault", rewrite: "remove " + name}
 	case s.Refuted:
 		return Advice{instruction: "correct the commands or the nodes' names in " + commands}
 	case s.FallsShort() && s.Assumed:
 		return Advice{
 			instruction: "check the commands in " + commands + "; if muster cannot see that kind of fault " +
 				"(docs/reference/properties.md), run it without --target",
-			rewrite: "let the fault last longer",
+			rewrite: "let " + name + " last longer",
 		}
 	case s.FallsShort():
 		return Advice{instruction: "make the commands in " + commands + " hold the fault until its undo, also " +
 			"against a supervisor"}
 	case hider >= 0:
 		return Advice{
-			suspicion: fmt.Sprintf("%q was in force, and hid it", effective[hider].Text),
-			rewrite:   "move one of the two steps of plan", Edits: optional,
+			suspicion: fmt.Sprintf("%q was in force, and hid %s", effective[hider].Text, name),
+			rewrite:   "move " + name, Edits: optional,
 		}
 	case s.Skipped != "":
-		return Advice{rewrite: "give that step of plan another time or target", Edits: optional}
+		return Advice{rewrite: "give " + name + " another time or target", Edits: optional}
 	case s.Partial():
 		field, traffic := limitOf(s)
 		return Advice{
-			suspicion: fmt.Sprintf("it cuts only %s, and those links carried none", traffic),
-			Edits:     []Edit{{Step: s.Kind, Field: field}},
+			suspicion: fmt.Sprintf("%s cuts only %s, and those links carried none", name, traffic),
+			Edits:     []Edit{{Step: s.Kind, At: s.At, Field: field}},
 		}
 	}
 	return Advice{
-		suspicion: "its machines did nothing meanwhile that it disturbs",
-		rewrite:   "let that step of plan last longer or hit other machines", Edits: optional,
+		suspicion: "the machines of " + name + " did nothing meanwhile that it disturbs",
+		rewrite:   "let " + name + " last longer or hit other machines", Edits: optional,
 	}
 }
 
@@ -135,7 +132,7 @@ func hasTraffic(a Adviser) Advice {
 		return Advice{}
 	}
 	kind := facts.Kind(a.Subject)
-	if found := a.first(sources[kind]...); found.exists() {
+	if found := a.unmet(sources[kind]...); found.exists() {
 		return found
 	}
 	invoked, succeeded := a.Invoked, a.Succeeded

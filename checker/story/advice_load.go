@@ -202,10 +202,9 @@ func hasDepartures(a Adviser) Advice {
 		return a.stops()
 	case !hasSilence(a).exists():
 		return outlastsExpiry(a)
-	case a.Load.EphemeralClients == 0:
-		return Advice{Edits: append(a.withClients("ephemeral", 1, a.Load.EphemeralServices), setTo("load.leaving", 1))}
 	}
-	return Advice{Edits: []Edit{setTo("load.leaving", 1)}}
+	clients := unless(a.Load.EphemeralClients > 0, a.withClients("ephemeral", 1, a.Load.EphemeralServices)...)
+	return clients.and(Advice{Edits: []Edit{setTo("load.leaving", 1)}}).and(a.stops())
 }
 
 // loadStops asks for a time without writes at the end of the run.

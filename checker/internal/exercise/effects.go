@@ -46,15 +46,27 @@ func idleSteps(in history.Input) (idle []run.Injection) {
 	return idle
 }
 
-// IdleStep returns the step that a verdict with CauseFaultSkipped or CauseFaultIdle is about, or nil.
-func IdleStep(in history.Input, cause verdict.Cause) *run.Injection {
-	_, idle := facts.FaultsByEffect(in.Plan)
-	for _, s := range append(idleSteps(in), idle...) {
-		if noEffect(s).cause == cause {
-			return &s
+// IdleSteps returns the steps that keep a verdict undecided because they were skipped or had no effect. It leaves out
+// those that only undo another of them.
+func IdleSteps(in history.Input, v verdict.Verdict) (blamed []run.Injection) {
+	isCause := v.Cause == verdict.CauseFaultSkipped || v.Cause == verdict.CauseFaultIdle
+	if !isCause && v.Property != verdict.Exercised {
+		return nil
+	}
+	steps := SkippedSteps(in)
+	if isListed(in) {
+		steps = idleSteps(in)
+	}
+	if len(steps) == 0 && isCause {
+		_, steps = facts.FaultsByEffect(in.Plan)
+	}
+	for _, s := range steps {
+		isUndone := func(fault run.Injection) bool { return slices.Contains(s.Kind.Undoes(), fault.Kind) }
+		if !slices.ContainsFunc(blamed, isUndone) {
+			blamed = append(blamed, s)
 		}
 	}
-	return nil
+	return blamed
 }
 
 // optional reports whether the scenario marks the step with an index as optional.

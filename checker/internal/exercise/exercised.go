@@ -3,6 +3,7 @@ package exercise
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -46,7 +47,43 @@ func Exercised(_ context.Context, in history.Input) verdict.Verdict {
 			"planned fault that the stage supports and that is not optional was injected and had an effect, a "+
 			"client's call met a fault, and every condition that the scenario requires occurred.",
 		words.Counted(in.Bounds.MinOperations, "operation"))}
-	var shortfalls []shortfall
+	if shortfalls := shortfallsOf(in); len(shortfalls) > 0 {
+		return fallsShort(result, shortfalls)
+	}
+	_, succeeded := CountOperations(in)
+	effective, idle := facts.FaultsByEffect(in.Plan)
+	faults := words.Counted(len(effective), "fault")
+	if len(idle) > 0 {
+		faults = fmt.Sprintf("%d of %s", len(effective), words.Counted(len(effective)+len(idle), "fault"))
+	}
+	return conclude.Holds(result, "%s succeeded, %s had an effect, %s occurred%s",
+		words.Counted(succeeded[""], "operation"), faults, words.Counted(len(in.Sometimes), "condition"),
+		unmetText(unmet(in, effective)))
+}
+
+// isListed reports whether the scenario lists Exercised, and so is not judged by AnyFaultEffective.
+func isListed(in history.Input) bool {
+	_, listed := in.Run.Expect[string(verdict.Exercised)]
+	return listed
+}
+
+// Causes returns all causes of an undecided verdict with their subjects, its own first. Only Exercised has several.
+func Causes(in history.Input, v verdict.Verdict) iter.Seq2[verdict.Cause, string] {
+	return func(yield func(verdict.Cause, string) bool) {
+		if !yield(v.Cause, v.Subject) || v.Property != verdict.Exercised || !isListed(in) {
+			return
+		}
+		for _, s := range shortfallsOf(in) {
+			isOwn := s.cause == v.Cause && s.subject == v.Subject
+			if !isOwn && !yield(s.cause, s.subject) {
+				return
+			}
+		}
+	}
+}
+
+// shortfallsOf returns all ways in which a run tested too little.
+func shortfallsOf(in history.Input) (shortfalls []shortfall) {
 	report := func(cause verdict.Cause, subject string, at time.Duration, text string, arguments ...any) {
 		shortfalls = append(shortfalls, shortfallf(cause, subject, at, text, arguments...))
 	}
@@ -81,24 +118,14 @@ func Exercised(_ context.Context, in history.Input) verdict.Verdict {
 	case len(required) == 0:
 		report(verdict.CauseFaultIdle, "", 0, "none of the scenario's faults had an effect")
 	}
-	missedFaults := unmet(in, effective)
-	shortfalls = append(shortfalls, noneMet(effective, missedFaults)...)
+	shortfalls = append(shortfalls, noneMet(effective, unmet(in, effective))...)
 	anyFallsShort := slices.ContainsFunc(required, run.Injection.FallsShort)
 	for _, condition := range in.Sometimes {
 		if why := missed(condition, in); why != "" && !anyFallsShort { // the missing fault explains it
 			report(verdict.CauseConditionMissed, string(condition), end, "%s did not occur: %s", condition, why)
 		}
 	}
-	if len(shortfalls) > 0 {
-		return fallsShort(result, shortfalls)
-	}
-	faults := words.Counted(len(effective), "fault")
-	if len(idle) > 0 {
-		faults = fmt.Sprintf("%d of %s", len(effective), words.Counted(len(effective)+len(idle), "fault"))
-	}
-	return conclude.Holds(result, "%s succeeded, %s had an effect, %s occurred%s",
-		words.Counted(succeeded[""], "operation"), faults, words.Counted(len(in.Sometimes),
-			"condition"), unmetText(missedFaults))
+	return shortfalls
 }
 
 // AnyFaultEffective judges Exercised for a run whose scenario does not list that property. One fault with an effect is

@@ -136,9 +136,10 @@ func Recovers(in history.Input, property verdict.Property) bool {
 	return !g.Survivors().Empty()
 }
 
-// Obstacle returns the first fault that is never undone and keeps a property from being judged, or nil. For
-// Available, a fault that only slows things down is the last resort.
-func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injection) {
+// Obstacles returns the faults that are never undone and keep a property from being judged. For Available, faults that
+// only slow things down are the last resort.
+func Obstacles(in history.Input, property verdict.Property) (all []run.Injection) {
+	var slowing []run.Injection
 	for _, s := range in.Plan.Injections {
 		if s.Skipped != "" || !s.Kind.Lasts() || s.Until != 0 || s.Kind.Observed() {
 			continue
@@ -149,13 +150,15 @@ func Obstacle(in history.Input, property verdict.Property) (slowing *run.Injecti
 			survived = !facts.OutlastsRun(s) && s.Kind.Family() != run.SchedulingFamily
 		}
 		if !survived {
-			return &s
-		}
-		if property == verdict.Available && facts.Slows(s, in.Bounds.Sync) {
-			slowing = cmp.Or(slowing, &s)
+			all = append(all, s)
+		} else if property == verdict.Available && facts.Slows(s, in.Bounds.Sync) {
+			slowing = append(slowing, s)
 		}
 	}
-	return slowing
+	if len(all) == 0 {
+		return slowing
+	}
+	return all
 }
 
 // Unobserved explains which node was observed too little since from. There is no doubt if every node listed every
