@@ -232,6 +232,10 @@ func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {
 		"the node is down": {
 			registered().observes("n3", 60, 100, subject).fault(run.KindKill, 20, 59).on("n3"), Holds, 0,
 		},
+		"it is starting": {
+			registered().observes("n3", 60, 100, subject).fault(run.KindKill, 20, 59).on("n3").
+				fault(run.KindRestart, 59, 0).on("n3").with(func(s *run.Injection) { s.Began = at(40) }), Holds, 0,
+		},
 		"it refuses": {
 			registered().callsOften(model.Observe, "n3", 20, 60, model.Fail).observes("n3", 60, 100, subject), Holds, 0,
 		},
@@ -243,6 +247,32 @@ func TestWhatNobodyObservedMeetsNoObjective(t *testing.T) {
 		v := verdictOn(t, verdicts, "live_missing")
 		assert.Equal(t, c.want, v.Outcome, "%s: %s", name, v.Reason)
 		assert.Len(t, figures.Account.Unobserved, c.unseen, name)
+	}
+
+	verdicts, _ := registered().observes("n3", 60, 100, subject).fault(run.KindIsolate, 15, 70).
+		onLinks(run.KindPartition, 20, 59, "n3", "clients").accounted(t)
+	assert.Contains(t, verdictOn(t, verdicts, "live_missing").Reason, `; "partition n1" at 20.0 s kept the observers`)
+}
+
+func TestAZoneThatWasGivenNoClientsIsNoSide(t *testing.T) {
+	const east = `{"name": "east", "clients": {"persistent_clients": 1}}`
+	for zones, want := range map[string]Outcome{
+		``: Undecided,
+		east + `, {"name": "west", "clients": {"subscribers": 1}}`: Undecided,
+		east + `, {"name": "west", "clients": {}}`:                 Holds,
+		east: Holds,
+	} {
+		s := persistentSketch().registers("p1", instance(1, "1"), 1, 1.1)
+		s.in.Run.Details = []byte(`{"load": {"zones": [` + zones + `]}}`)
+		s.in.Run.Machines = []run.Machine{
+			{Name: "n1", Role: "node", Zone: "east"}, {Name: "w1", Role: "workload", Zone: "east", Beside: "n1"},
+			{Name: "n2", Role: "node", Zone: "west"}, {Name: "w2", Role: "workload", Zone: "west", Beside: "n2"},
+		}
+		s.in.Run.Clients = map[string][]string{"w1": {"p1"}}
+		s.in.Objectives.WriteOutage = new(10 * time.Second)
+		verdicts, _ := s.accounted(t)
+		v := verdictOn(t, verdicts, "write_outage")
+		assert.Equal(t, want, v.Outcome, "%s: %s", zones, v.Reason)
 	}
 }
 

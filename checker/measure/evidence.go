@@ -9,6 +9,7 @@ import (
 	"muster/checker/internal/conclude"
 	"muster/checker/internal/reach"
 	"muster/checker/verdict"
+	"muster/model"
 	"muster/model/words"
 )
 
@@ -20,18 +21,28 @@ type evidenceFunc func(history.Input, *verdict.Impact) conclude.Doubt
 // lacksClients reports a side that counts for an impact, and has none of some clients. noun is what they did.
 func lacksClients(in history.Input, i *verdict.Impact, clients []string, noun string) conclude.Doubt {
 	p := placesOf(in)
+	_, ownZone := i.Name.Split()
 	hasClients := map[string]bool{}
 	for _, client := range clients {
 		hasClients[p.sides[p.machines[client].Name]] = true
 	}
 	for _, node := range in.FirstMembers() {
 		machine, isKnown := p.beside[node]
-		if isKnown && p.counts(node, i) && !hasClients[p.sides[machine]] && !in.HasApplications() {
+		isSide := ownZone != "" || isGivenClients(in, p.zoneOf(node))
+		if isKnown && isSide && p.counts(node, i) && !hasClients[p.sides[machine]] && !in.HasApplications() {
 			return conclude.Doubtf(verdict.CauseNothingToJudge, "no client %s made a %s; to decide it, give each "+
 				"side such clients, or limit the objective with zone_objectives", p.clientsOf(machine), noun)
 		}
 	}
 	return conclude.Doubt{}
+}
+
+// isGivenClients reports whether the load asks for clients in a zone. One that names no zones asks for them in all.
+func isGivenClients(in history.Input, zone string) bool {
+	zones := reach.Of(in).Load.Zones
+	isGiven := func(z model.ZoneLoad) bool { return z.Clients != model.ZoneClients{} }
+	return !slices.ContainsFunc(zones, isGiven) ||
+		slices.ContainsFunc(zones, func(z model.ZoneLoad) bool { return z.Name == zone && isGiven(z) })
 }
 
 // callersOnEachSide requires that each side has made calls on every path on which some kinds of calls were made. An

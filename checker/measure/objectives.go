@@ -129,8 +129,7 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 		v.Objective.Measured = nil
 		return conclude.UndecidedBy(v, lacking)
 	case isUnobserved:
-		return conclude.Undecided(v, verdict.CauseUnobserved,
-			"%s; to decide it, let some clients keep running and reaching each node", unobserved)
+		return conclude.Undecided(v, verdict.CauseUnobserved, "%s; %s", unobserved, adviceOnUnobserved(whole))
 	case impact.UpTo > limit:
 		return conclude.Undecided(v, verdict.CauseLoadStopped,
 			"%s; to decide it, set load.steady_calls.roaming_interval to 250ms", measured)

@@ -2,6 +2,7 @@ package measure
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,7 @@ import (
 //	polls               o o o o o o x x x x x x x o o o
 //	unobserved                     [=============]
 //
-// A node that is down has no list. Nor has one that refuses a poll which reaches it. Those are outages.
+// A node that is down or starting has no list. Nor has one that refuses a poll which reaches it. Those are outages.
 
 // unobservedIn returns Account.Unobserved.
 func unobservedIn(whole history.Input) []account.Unobserved {
@@ -41,7 +42,7 @@ func unobservedIn(whole history.Input) []account.Unobserved {
 				continue
 			}
 			for _, gap := range gapsBetweenLooks(in, name, byNode[name], longGap) {
-				for _, blind := range gap.Within(runningPeriods(g, name, in.End())) {
+				for _, blind := range gap.Within(runningPeriods(in, name)) {
 					if blind.Length() > longGap {
 						all = withUnobserved(all, name, alignedWithEpochs(g, blind, longGap/2), longGap)
 					}
@@ -93,25 +94,58 @@ func gapsBetweenLooks(
 	return gaps
 }
 
-// runningPeriods returns when a node was a running member. For an unknown node it returns when any was.
-func runningPeriods(g *reach.Groups, name string, end time.Duration) (all []facts.Span) {
+// runningPeriods returns when a node was a running member that had finished its start. For an unknown node it returns
+// when any was.
+func runningPeriods(in history.Input, name string) (all []facts.Span) {
+	g := reach.Of(in)
 	node, known := g.Numbers[name]
-	for i, e := range g.Epochs {
-		runs := !e.RunningNodes.Empty()
-		if known {
-			runs = e.RunningNodes.Has(node)
+	if !known {
+		for _, each := range g.Nodes {
+			all = append(all, runningPeriods(in, each)...)
 		}
-		period := facts.Span{From: e.From, To: max(e.From, end)}
-		if i+1 < len(g.Epochs) {
-			period.To = g.Epochs[i+1].From
-		}
-		if last := len(all) - 1; runs && last >= 0 && all[last].To == period.From {
-			all[last].To = period.To
-		} else if runs {
-			all = append(all, period)
+		return facts.Joined(all)
+	}
+	down := g.Periods(func(e *reach.Epoch) bool { return !e.RunningNodes.Has(node) })
+	boots := func(s run.Injection) bool { return s.Kind.Has(run.Boots) && slices.Contains(s.Machines, name) }
+	for _, s := range in.Plan.Injections {
+		if s.Began > 0 && slices.ContainsFunc(s.WithDeferred(), boots) {
+			down = append(down, facts.Span{From: s.Began, To: s.At})
 		}
 	}
-	return all
+	return facts.Span{To: in.End()}.Without(facts.Joined(down))
+}
+
+// adviceOnUnobserved names all steps that kept the observers from a node, and says how to change them.
+func adviceOnUnobserved(in history.Input) string {
+	hitsClients := func(machines ...string) bool {
+		return slices.ContainsFunc(machines, func(machine string) bool {
+			_, isNode := reach.Of(in).Numbers[machine]
+			return !isNode
+		})
+	}
+	var named []string
+	for _, s := range stepsOf(in) {
+		blinds := func(u account.Unobserved) bool {
+			hinders := s.Kind.Stops() && hitsClients(s.Machines...)
+			for from, receivers := range s.Links {
+				for _, to := range receivers {
+					isAtNode := len(u.Nodes) == 0 || slices.Contains(u.Nodes, from) || slices.Contains(u.Nodes, to)
+					if isAtNode && hitsClients(from, to) {
+						hinders = true
+					}
+				}
+			}
+			return hinders && s.during.From < u.To && u.From <= s.during.To
+		}
+		if slices.ContainsFunc(unobservedIn(in), blinds) {
+			named = append(named, fmt.Sprintf("%q at %s", s.Text, words.Tenths(s.At)))
+		}
+	}
+	if len(named) == 0 {
+		return "to decide it, let some clients keep running and reaching each node"
+	}
+	return words.ListOf(named) + " kept the observers away; to decide it, remove that from plan, or let it spare " +
+		"the clients and their links"
 }
 
 // alignedWithEpochs moves the ends of a period inwards to the changes of the cluster that are at most some time away.
