@@ -295,7 +295,7 @@ screenshot = chromium --headless --no-sandbox --disable-gpu --disable-quic --no-
 picture: build/muster ## redraw the pictures of the README and the docs; needs chromium
 	rm -rf build/picture
 	build/muster simulate leader-isolated stale-local-reads --seed 7 --out build/picture $(jobs)
-	$(screenshot) --window-size=1200,950 --screenshot=docs/leader-isolated.png \
+	$(screenshot) --window-size=1200,1160 --screenshot=docs/leader-isolated.png \
 	  'file://$(CURDIR)/build/picture/leader-isolated-seed7/report.html'
 	echo '<style>body > :not(main), main > :not([id=timeline]) { display: none }</style>' | \
 	  cat build/picture/stale-local-reads-seed7/report.html - > build/picture/timeline.html

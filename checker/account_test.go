@@ -199,10 +199,14 @@ func TestALimitInsideTheRangeOfAnOutageIsUndecided(t *testing.T) {
 	}
 	before := func(until float64) *sketch { return reads(ephemeralSketch(60).allObserve(1, 60), 10, until, model.OK) }
 	for name, calls := range map[string]func() *sketch{
-		"nobody calls after the failures":  func() *sketch { return reads(reads(before(20), 20, 22, model.Fail), 28, 40, model.OK) },
-		"nobody calls before the failures": func() *sketch { return reads(reads(before(20), 26, 28, model.Fail), 28, 40, model.OK) },
+		"nobody calls after the failures": func() *sketch {
+			return reads(reads(before(20), 20, 22, model.Fail), 28, 40, model.OK)
+		},
+		"nobody calls before the failures": func() *sketch {
+			return reads(reads(before(20), 26, 28, model.Fail), 28, 40, model.OK)
+		},
 	} {
-		for limit, want := range map[time.Duration]verdict.Outcome{1: Violated, 5: Undecided, 10: Holds} {
+		for limit, want := range map[time.Duration]Outcome{1: Violated, 5: Undecided, 10: Holds} {
 			s := calls()
 			s.in.Objectives.ReadOutage = new(limit * time.Second)
 			verdicts, _ := s.accounted(t)

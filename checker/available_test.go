@@ -54,10 +54,10 @@ func TestARecoveryNeedsAWitness(t *testing.T) {
 }
 
 func TestASteadyUpdateNeedsAWitness(t *testing.T) {
-	const writer = "steady-visitor-n1"
+	const writer = "steady-n1-visitor"
 	updates := func(s *sketch, outcome model.Phase) *sketch {
-		return s.accepts("steady-visitor-n2", "n2", model.Update, 70).
-			accepts("steady-visitor-n3", "n3", model.Update, 70).
+		return s.accepts("steady-n2-visitor", "n2", model.Update, 70).
+			accepts("steady-n3-visitor", "n3", model.Update, 70).
 			does(writer, model.Update, "n1", 70, 70.1, outcome, func(_, _ *model.Record) {})
 	}
 	cutUntil := func(end float64) *sketch {

@@ -104,6 +104,7 @@ func judge(
 		if !isDefault {
 			verdicts = append(verdicts, inSingleLines(v))
 		} else if v.Outcome != verdict.Undecided {
+			v.Unchecked = "" // the scenario has not asked for a whole check
 			unnamed = append(unnamed, inSingleLines(v))
 		}
 	}

@@ -36,13 +36,18 @@ func byDefault(
 	case verdict.Scoped:
 		return g, knowsAllWrites(in)
 	}
-	// A scenario that expects a promise to be broken has taken its preconditions away, such as disks that keep data.
-	promised := in.Scenario().Promised
-	voidsPromises := slices.ContainsFunc(promised, func(other string) bool {
-		outcome, isNamed := expected[verdict.Property(other)]
-		return isNamed && outcome != verdict.Holds
+	return g, slices.Contains(in.Scenario().Promised, name) && !followsFromExpected(g.property, expected)
+}
+
+// followsFromExpected reports whether a violation that the scenario expects or allows may also violate a property. One
+// wrong list violates several, but only a loss of persistent data can violate those of persistent writes.
+func followsFromExpected(property verdict.Property, expected map[verdict.Property]verdict.Outcome) bool {
+	isOfWrites := func(p verdict.Property) bool { return p == verdict.Durable || p == verdict.Linearizable }
+	return slices.ContainsFunc(verdict.Promisable, func(other verdict.Property) bool {
+		outcome, isNamed := expected[other]
+		mayBreak := isNamed && (outcome == verdict.Violated || outcome == "")
+		return mayBreak && (isOfWrites(other) || !isOfWrites(property))
 	})
-	return g, slices.Contains(promised, name) && !voidsPromises
 }
 
 // oneLeaderWhereCertain judges the elections before any node may have lost its vote. It leaves out the roles that

@@ -15,6 +15,40 @@ func (s *sketch) leadsTerm(node string, t, term float64) *sketch {
 	return s.logs(t, node, run.EventRaftState, map[string]any{"state": "leader", "term": term})
 }
 
+func TestAPromiseIsJudgedWhateverTheScenarioExpects(t *testing.T) {
+	const absent Outcome = ""
+	for name, c := range map[string]struct {
+		details  string
+		expected map[Property]Outcome
+		want     Outcome
+	}{
+		"promised":     {`{"promised": ["durable"]}`, map[Property]Outcome{Running: Holds}, Violated},
+		"not promised": {`{"promised": ["pushed"]}`, map[Property]Outcome{Running: Holds}, absent},
+		"ignored": {
+			`{"promised": ["durable"], "ignore": ["durable"]}`, map[Property]Outcome{Running: Holds}, absent,
+		},
+		"lists are expected to be wrong": {
+			`{"promised": ["durable"]}`, map[Property]Outcome{Pushed: Violated}, Violated,
+		},
+		"data is expected to be lost": {
+			`{"promised": ["durable", "linearizable"]}`, map[Property]Outcome{Linearizable: Violated}, absent,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			lost := persistentSketch().registers("c1", instance(1, "1"), 1, 2).allObserve(60, 70)
+			lost.in.Run.Details = []byte(c.details)
+			got := absent
+			for _, v := range Judge(t.Context(), lost.input(), c.expected) {
+				if v.Property == Durable {
+					got = v.Outcome
+					require.False(t, v.AsExpected())
+				}
+			}
+			require.Equal(t, c.want, got)
+		})
+	}
+}
+
 func TestSafetyChecksAreOnByDefault(t *testing.T) {
 	const absent Outcome = ""
 	type change func(*sketch)

@@ -156,7 +156,8 @@ func (l Load) Moved(to func(time.Duration) time.Duration) Load {
 		*from = to(*from)
 	}
 	for _, moment := range []*time.Duration{
-		&l.WarmUp, &l.Stop, &l.SteadyCalls.From, &l.Variety.CanaryAt, &l.StoreFeatures.RemoveAt, &l.StoreFeatures.LoginsAt,
+		&l.WarmUp, &l.Stop, &l.SteadyCalls.From, &l.Variety.CanaryAt,
+		&l.StoreFeatures.RemoveAt, &l.StoreFeatures.LoginsAt,
 	} {
 		*moment = to(*moment)
 	}

@@ -49,12 +49,19 @@ var pinnedPrefixes = []string{PinnedPrefix, "test-call-", "roll-call-"}
 
 // IsPinned reports whether a client makes steady calls at one node.
 func IsPinned(client string) bool {
-	return slices.ContainsFunc(pinnedPrefixes, func(prefix string) bool { return strings.HasPrefix(client, prefix) })
+	hasPrefix := func(prefix string) bool { return strings.HasPrefix(client, prefix) }
+	return isOfNode(client, PinnedPrefix) || slices.ContainsFunc(pinnedPrefixes[1:], hasPrefix)
 }
 
 // IsSteady reports whether a client makes steady calls.
-func IsSteady(client string) bool {
-	return IsPinned(client) || strings.HasPrefix(client, RoamingPrefix)
+func IsSteady(client string) bool { return IsPinned(client) || isOfNode(client, RoamingPrefix) }
+
+// isOfNode reports whether a name has a prefix, a node and a role, as in "steady-n2-subscriber". A script may have the
+// prefix too.
+func isOfNode(client, prefix string) bool {
+	rest, hasPrefix := strings.CutPrefix(client, prefix+"n")
+	role := strings.TrimLeft(rest, "0123456789")
+	return hasPrefix && role != rest && strings.HasPrefix(role, "-")
 }
 
 // The services of the steady clients, after Load.Prefix.
@@ -134,7 +141,9 @@ type StoredPeriod struct {
 // Migrated returns the load without its Lulls, and with steady calls from the first of its RollCalls on.
 func (l Load) Migrated() Load {
 	if c := &l.SteadyCalls; len(l.RollCalls) > 0 && c.Interval == 0 {
-		*c = SteadyCalls{Interval: time.Second, From: l.RollCalls[0].From, Hold: l.RollCalls[0].Wait}
+		c.Interval = time.Second
+		c.From = l.RollCalls[0].From
+		c.Hold = max(l.RollCalls[0].Wait, time.Second)
 		for _, call := range l.RollCalls {
 			c.Subscribers = c.Subscribers || call.Push
 			c.Deaths = c.Deaths || call.Expiry

@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +32,7 @@ func (r *records) recountAccount(t *testing.T, result reports.Result) {
 		r.findOmittedOutages(t, row, all)
 	}
 	compareTimes(t, result)
+	r.recountWriteOutage(t, result.Figures.Impacts)
 }
 
 // recountOutage checks the times of an outage, and returns its calls that failed or hung.
@@ -106,12 +108,10 @@ func (r *records) isStopped(call model.Operation) bool {
 // compareTimes checks that whatever gives the time of an outage of the cluster gives that of the account.
 func compareTimes(t *testing.T, result reports.Result) {
 	f := result.Figures
-	var longestOfWrites time.Duration
 	for _, o := range f.Account.Outages {
 		if o.Node != "" || o.Use != account.Writes {
 			continue
 		}
-		longestOfWrites = max(longestOfWrites, o.Length())
 		if o.Path != account.Raft || o.IsPartial || o.IsOngoing || o.EndsUnseen {
 			continue
 		}
@@ -126,9 +126,34 @@ func compareTimes(t *testing.T, result reports.Result) {
 			}
 		}
 	}
-	for _, impact := range f.Impacts {
-		if impact.Name == "write_outage" && impact.Value >= 1000 && len(result.Run.Clients) == 0 { // it has one side
-			assert.InDelta(t, longestOfWrites.Seconds(), impact.Value/1000, 1e-3, result.Folder)
+}
+
+// recountWriteOutage checks the figure of the objective, which counts only the clients that may change their node.
+func (r *records) recountWriteOutage(t *testing.T, impacts []verdict.Impact) {
+	hasOneSide := len(r.Run.Clients) == 0
+	for _, impact := range impacts {
+		if impact.Name != "write_outage" || impact.Value < 1000 || !hasOneSide {
+			continue
 		}
+		from, to := impact.Began, impact.Began+time.Duration(impact.Value*1e6)
+		var begins, ends bool
+		served := map[model.Call]bool{}
+		var failed []model.Call
+		for _, o := range r.operations {
+			row := r.rowOf(o)
+			isOfPath := impact.Path == "" || strings.EqualFold(string(row.Path), impact.Path)
+			if model.IsPinned(o.Invoked.Client) || row.Use != account.Writes || !isOfPath {
+				continue
+			}
+			isInside := from <= o.Invoked.T && o.Completed.T < to-time.Millisecond
+			served[o.Invoked.Call] = served[o.Invoked.Call] || isInside && succeeded(o)
+			if failedOrHung(o) && from-time.Second <= o.Invoked.T && o.Invoked.T < to {
+				failed = append(failed, o.Invoked.Call)
+				begins = begins || (o.Invoked.T-from).Abs() <= time.Second
+			}
+			ends = ends || (o.Completed.T-to).Abs() < time.Millisecond
+		}
+		stopped := slices.ContainsFunc(failed, func(call model.Call) bool { return !served[call] })
+		assert.True(t, begins && ends && stopped, "%s: %v %v %v: %+v", r.Folder, begins, ends, stopped, impact)
 	}
 }

@@ -251,7 +251,7 @@ func TestFollowingAdviceOnAStepWithoutEffectDecidesTheRun(t *testing.T) {
 	}
 }
 
-// failsOver is a complete file without roll calls. Its clients stop after the recovery, but they stay with the node
+// failsOver is a complete file without steady calls. Its clients stop after the recovery, but they stay with the node
 // that last served them.
 const failsOver = `
 name: fails-over
@@ -276,16 +276,15 @@ func TestFollowingAdviceDecidesARecoveryThatNobodyTried(t *testing.T) {
 	var mutex sync.Mutex
 	var changed []string
 	// The seed decides where a client fails last, so only the cases together must need each kind of advice.
-	t.Cleanup(func() { require.Subset(t, changed, []string{"stop", "lasts", "roll_calls"}) })
+	t.Cleanup(func() { require.Subset(t, changed, []string{"stop", "lasts", "steady_calls"}) })
 	for name, changes := range map[string]string{
-		"a late stop":        "",
-		"no stop":            "load.stop=",
-		"five nodes":         "cluster.nodes=5",
-		"seven nodes":        "cluster.nodes=7; load.operations_per_second=2",
-		"gRPC":               stopsInFault + "load.protocol=grpc; cluster.nodes=5",
-		"an early end":       stopsInFault + "lasts=40s",
-		"default roll calls": stopsInFault + "claim=; lasts=40s",
-		"an early roll call": "load.roll_calls=[{from: 8s, for: 6s, wait: 2s}]",
+		"a late stop":          "",
+		"no stop":              "load.stop=",
+		"five nodes":           "cluster.nodes=5",
+		"seven nodes":          "cluster.nodes=7; load.operations_per_second=2",
+		"gRPC":                 stopsInFault + "load.protocol=grpc; cluster.nodes=5",
+		"an early end":         stopsInFault + "lasts=40s",
+		"default steady calls": stopsInFault + "claim=; lasts=40s",
 		"a busy cluster of seven": "cluster.nodes=7; load.operations_per_second=40; load.observe_interval=500ms; " +
 			"load.ephemeral_services=3; load.persistent_services=2; load.variety.scopes=true; name=n7; plan=[" +
 			"{at: 15s, within: 2s, fault: {kind: kill, on: [leader]}}, " +

@@ -23,12 +23,12 @@ func TestRunsWithoutHarmfulFaultsShowNoHarm(t *testing.T) {
 	slow.Test(t, "it makes many runs")
 	const limits = "objectives: {failed_calls: 0, change_delay: 5s, live_missing: 0s, write_outage: 0s}\n"
 	for name, file := range map[string]string{
-		"subscribers":    "lasts: 60s\nload: {ephemeral_clients: 8, subscribers: 6, operations_per_second: 5}",
-		"nacos1":         "lasts: 60s\nprofiles: [nacos1]\nload: {ephemeral_clients: 4, subscribers: 6}",
-		"late-starts":    "lasts: 40s\ncluster: {nodes: 5, start_within: 10s}\nload: {warm_up: 15s, subscribers: 3}",
-		"in-step":        "lasts: 25s\nload: {protocol: grpc, random_phases: false, failover_probe: 250ms}",
-		"reconnections":  "lasts: 40s\nload: {protocol: grpc, variety: {providers: 3, consumers: 2, pace: 300ms}}",
-		"two-roll-calls": "load: {protocol: grpc}\nplan: [{at: 15s, for: 70s, kind: slow-link, delay: 1ms}]",
+		"subscribers":   "lasts: 60s\nload: {ephemeral_clients: 8, subscribers: 6, operations_per_second: 5}",
+		"nacos1":        "lasts: 60s\nprofiles: [nacos1]\nload: {ephemeral_clients: 4, subscribers: 6}",
+		"late-starts":   "lasts: 40s\ncluster: {nodes: 5, start_within: 10s}\nload: {warm_up: 15s, subscribers: 3}",
+		"in-step":       "lasts: 25s\nload: {protocol: grpc, random_phases: false, failover_probe: 250ms}",
+		"reconnections": "lasts: 40s\nload: {protocol: grpc, variety: {providers: 3, consumers: 2, pace: 300ms}}",
+		"a-long-fault":  "load: {protocol: grpc}\nplan: [{at: 15s, for: 70s, kind: slow-link, delay: 1ms}]",
 	} {
 		for seed := range uint64(slow.Size(2, 16)) {
 			t.Run(fmt.Sprint(name, "/", seed+1), func(t *testing.T) {

@@ -35,8 +35,8 @@ var bothProfiles = []Profile{Nacos2, Nacos1}
 func defaultLoad() model.Load {
 	return model.Load{
 		EphemeralClients: 6, PersistentClients: 4, EphemeralServices: 3, PersistentServices: 2,
-		OperationsPerSecond: 16, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
-		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: time.Second,
+		OperationsPerSecond: 12, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+		Timeout: 3 * time.Second, BeatInterval: 5 * time.Second, ObserveInterval: 2 * time.Second,
 		WarmUp: warmUp, Leaving: 2, Variety: model.Variety{Scopes: true},
 	}
 }
@@ -108,9 +108,6 @@ func withDefaults(s Scenario) Scenario {
 	if !s.becomesCalm() {
 		s.Expect = s.Expect.Without(verdict.Steady)
 	}
-	if s.Expect[verdict.Durable] == verdict.Holds && s.canProbe() {
-		s.Expect = s.Expect.With(Expect{verdict.Probed: verdict.Holds})
-	}
 	return s.WithSteadyCalls(s.Load.SteadyCalls).Scheduled(OwnNode())
 }
 
@@ -167,8 +164,10 @@ func everydayScenarios() []Scenario {
 				"live instance.",
 			Source: "Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 " +
 				"cluster for up to 8.6 s: each side had expired the other's.",
-			Profiles:  bothProfiles,
-			Plan:      heldFault(Isolate(Follower), Heal()),
+			Profiles: bothProfiles,
+			Load:     withManyProviders(defaultLoad()),
+			// Each side must notice the cut, and then wait for a whole lease.
+			Plan:      oneFault(Isolate(Follower), 85*time.Second, Heal()),
 			Expect:    expectKept,
 			Sometimes: []history.Condition{history.WriteRefused, history.MemberDown, history.ViewsDiffered},
 		},
@@ -285,6 +284,14 @@ func silent(load model.Load, silences ...model.Silence) model.Load {
 func withManyWriters(load model.Load) model.Load {
 	load.PersistentClients = 18
 	load.ReadShare = 0.3
+	load.ObserveInterval = time.Second
+	return load
+}
+
+// withManyProviders returns the load with so many ephemeral clients that some call each node for an instance for which
+// another is responsible.
+func withManyProviders(load model.Load) model.Load {
+	load.EphemeralClients = 12
 	return load
 }
 

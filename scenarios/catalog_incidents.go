@@ -9,9 +9,6 @@ import (
 
 // incidentScenarios returns the scenarios of mistakes and losses in operation.
 func incidentScenarios() []Scenario {
-	// A light load keeps these runs cheap. They depend on the order of the faults, not on races with requests.
-	load := defaultLoad()
-	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	lost := Expect{verdict.Linearizable: verdict.Violated, verdict.Durable: verdict.Violated}
 	return []Scenario{
 		{
@@ -19,7 +16,6 @@ func incidentScenarios() []Scenario {
 			Claim: "When the leader loses power and never returns, the two survivors lose nothing and agree.",
 			Source: "A machine that fails for good, before anybody has replaced it. Raft needs only a majority, and " +
 				"Distro hands the dead node's clients to the others.",
-			Load:      load,
 			Plan:      Plan{Around(injectFrom, injectWithin, Crash(Leader))},
 			Sometimes: []history.Condition{history.LeaderChanged, history.MemberDown},
 		},
@@ -29,7 +25,6 @@ func incidentScenarios() []Scenario {
 				"and nothing is lost.",
 			Source: "A pod without a persistent volume, or a replaced drive. A member that has forgotten its votes " +
 				"must rejoin as a new one, or refuse to start.",
-			Load:      load,
 			Plan:      oneFault(WipeDisk(Leader), 22*time.Second, Restart(Victims)),
 			Bounds:    tightBounds,
 			Sometimes: []history.Condition{history.LeaderChanged, history.SnapshotLoaded},
@@ -39,7 +34,6 @@ func incidentScenarios() []Scenario {
 			Claim: "A follower that is restored from an earlier backup either exits or catches up, and nothing is " +
 				"lost as long as the leader stays.",
 			Source: "A virtual machine or a volume that is rolled back to a snapshot.",
-			Load:   load,
 			Plan: Plan{
 				At(12*time.Second, BackUpDisk(Others)),
 				Around(19*time.Second, injectWithin, RestoreDisk(Follower)),
@@ -53,7 +47,6 @@ func incidentScenarios() []Scenario {
 				"acknowledged writes are lost, and the run must show it.",
 			Source: "Raft assumes that no member forgets what it has acknowledged. Unlike an empty disk, an old one " +
 				"cannot be told from a current one.",
-			Load: load,
 			Plan: Plan{
 				At(12*time.Second, BackUpDisk(Node(2))),
 				At(13*time.Second, Rejecting(Isolate(Node(3)))),
@@ -71,7 +64,6 @@ func incidentScenarios() []Scenario {
 				"agree once its list is right again.",
 			Source: "A lost setting or a stale cluster.conf. The node keeps its place in the Raft group, but takes " +
 				"itself to be responsible for all ephemeral instances.",
-			Load:   load,
 			Plan:   oneFault(WrongMembers(Leader), 26*time.Second, RightMembers(Victims)),
 			Bounds: tightBounds,
 		},
@@ -80,7 +72,6 @@ func incidentScenarios() []Scenario {
 			Claim: "A node that runs alone with an empty disk serves lists that lack acknowledged writes. " +
 				"With the right member list it refuses to start, and the others agree.",
 			Source: "A lost volume together with a lost setting. etcd refuses such a member by its cluster ID.",
-			Load:   load,
 			Plan: Plan{
 				Around(injectFrom, injectWithin, WipeDisk(Node(3))),
 				At(18*time.Second, WrongMembers(Node(3))),
@@ -95,7 +86,6 @@ func incidentScenarios() []Scenario {
 			Claim: "While clients resolve a moved node to its old address, they use the others, and nothing is " +
 				"lost.",
 			Source: "A rescheduled pod, and resolvers or runtimes that keep its old record in a cache.",
-			Load:   load,
 			Plan: Plan{
 				At(14*time.Second, StaleResolver(Clients)),
 				Around(injectFrom, injectWithin, Terminate(Follower)),
@@ -110,7 +100,7 @@ func incidentScenarios() []Scenario {
 				"lose no acknowledged persistent write.",
 			Source: "A health check that asks only whether the node answers. An isolated node of a Nacos 2.5.1 " +
 				"cluster kept answering lists with status 200.",
-			Load:      withLocalReads(load),
+			Load:      withLocalReads(defaultLoad()),
 			Plan:      oneFault(BlindBalancer(Follower), 30*time.Second, Heal()),
 			Bounds:    tightBounds,
 			Expect:    expectCorrect.With(Expect{verdict.LocalReads: verdict.Violated}),

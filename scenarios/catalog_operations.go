@@ -9,7 +9,7 @@ import (
 // operationScenarios returns the scenarios of routine operations.
 func operationScenarios() []Scenario {
 	load := defaultLoad()
-	load.OperationsPerSecond, load.ObserveInterval, load.Subscribers = 12, time.Second, 3
+	load.Subscribers = 3
 	// A threshold shows only while an instance is unhealthy. This client shares the service of e3.
 	load.Silences = []model.Silence{{Client: 6, From: 10 * time.Second, For: 28 * time.Second}}
 	return []Scenario{{

@@ -34,7 +34,6 @@ func recoveryScenarios() []Scenario {
 	batches.OperationsPerSecond, batches.ReadShare = 20, 0.2
 	alone := withServers(defaultLoad(), 2,
 		model.Outage{Server: 1, From: 26 * time.Second, For: 14 * time.Second})
-	alone.OperationsPerSecond, alone.ObserveInterval = 10, 2*time.Second
 	// Its peers replicate to a node only once its report has reached them, which may take 4 s.
 	returning := lightLoad()
 	returning.SteadyCalls.From = 30 * time.Second

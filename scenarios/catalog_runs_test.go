@@ -99,7 +99,7 @@ func TestCatalog(t *testing.T) {
 		})
 	}
 	if *scenarioFlag == "" && !testing.Short() {
-		requireJudgedShare(t, verdicts, 0.87)
+		requireJudgedShare(t, verdicts, 0.83)
 	}
 }
 

@@ -9,16 +9,12 @@ import (
 
 // standingScenarios returns the scenarios of faults that are never undone. The rest of the cluster must serve.
 func standingScenarios() []Scenario {
-	// A light load keeps these runs cheap. They depend on the state of the cluster, not on races with requests.
-	load := defaultLoad()
-	load.OperationsPerSecond, load.ObserveInterval = 12, time.Second
 	return []Scenario{
 		{
 			Name:     "standing-skew",
 			Claim:    "A cluster in which one clock stays a minute ahead works as if all clocks were right.",
 			Source:   "A host without NTP. Nobody notices, so the skew is the cluster's normal state.",
 			Profiles: bothProfiles,
-			Load:     load,
 			Plan:     Plan{Around(10*time.Second, injectWithin, ClockOffset(Node(2), time.Minute))},
 		},
 		{
@@ -28,7 +24,6 @@ func standingScenarios() []Scenario {
 			Source: "A wrong outbound firewall rule. TigerBeetle's liveness mode: faults outside a core stay, and " +
 				"the core must work.",
 			Profiles: bothProfiles,
-			Load:     load,
 			Plan: Plan{Around(injectFrom, injectWithin,
 				Fault{Kind: run.KindCut, Sides: Between(Side(Follower), Side(Others))})},
 			Sometimes: []history.Condition{history.MemberDown},

@@ -116,6 +116,8 @@ func TestCorruptedVarietyIsViolated(t *testing.T) {
 			require.NoError(t, err)
 			scenario.Plan, scenario.Load.Stop, scenario.Lasts = nil, stop, settled+5*time.Second
 			scenario.Expect = scenario.Expect.Without(verdict.Released)
+			scenario.Load.SteadyCalls = model.SteadyCalls{} // their lists never settle
+			scenario.Promised = nil                         // each damage is judged by one property
 			_, folder := runOnce(t, scenario, 1, trace.None)
 			passing, _, err := checker.ReadInput(folder)
 			require.NoError(t, err)
@@ -184,7 +186,7 @@ func TestCorruptedScriptsAreViolated(t *testing.T) {
 	t.Parallel()
 	last := func(records []model.Record, call model.Call) *model.Record {
 		for i, r := range slices.Backward(records) {
-			if r.Call == call && r.Phase != model.Invoke {
+			if r.Call == call && r.Phase != model.Invoke && !model.IsSteady(r.Client) {
 				return &records[i]
 			}
 		}

@@ -31,6 +31,7 @@ type open struct {
 	moves bool
 	// writtenSteady holds the fields of the steady calls that are not open.
 	writtenSteady model.SteadyCalls
+	fixedSteady   fixedSteady
 	derived       derivedTimes
 	// deaths is set if clients die during the faults, for the objectives.
 	deaths bool

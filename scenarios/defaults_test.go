@@ -82,8 +82,8 @@ func TestNodesStartApartOnlyIfTheClusterHasTimeToForm(t *testing.T) {
 func TestDefaultLoads(t *testing.T) {
 	// Ephemeral clients and their services, persistent clients and theirs, subscribers, silences.
 	for text, want := range map[string][6]int{
-		planOf(killsLeader):                                         {8, 3, 4, 2, 3, 1},
-		planOf("15s kill, on: [node-of:e12]"):                       {12, 3, 4, 2, 3, 1},
+		planOf(killsLeader):                                         {8, 3, 4, 2, 3, 0},
+		planOf("15s kill, on: [node-of:e12]"):                       {12, 3, 4, 2, 3, 0},
 		"load: {ephemeral_clients: 20}":                             {20, 3, 0, 0, 0, 0},
 		"load: {ephemeral_clients: 5000}":                           {5000, 100, 0, 0, 0, 0},
 		"load: {ephemeral_clients: 0}":                              {0, 0, 4, 2, 0, 0},
@@ -110,16 +110,17 @@ func TestDefaultLoads(t *testing.T) {
 func TestDefaultTimes(t *testing.T) {
 	// warm_up, stop and lasts, in seconds.
 	for text, want := range map[string][3]float64{
-		planOf(killsLeader):                            {8, 45, 84},
-		planOf("5s kill, on: [node-of:e1]"):            {3, 35, 74},
-		planOf(killsLeader) + "bounds: {converge: 1m}": {8, 85, 124},
-		planOf(killsLeader) + "lasts: 10m":             {8, 581, 600},
-		planOf(killsLeader) + "lasts: 25s":             {8, 20, 25},
-		planOf(killsLeader) + "load: {stop: 2m}":       {8, 120, 139},
-		planOf("15s full-disk, on: [any]"):             {8, 45, 144},
-		"draw: {from: 15s, until: 40s, kinds: [kill]}": {8, 70, 109},
-		"load: {ephemeral_clients: 20}":                {8, 38, 57},
-		"load: {silences: [{client: 1, from: 100s}]}":  {8, 105, 144},
+		planOf(killsLeader):                                         {8, 41, 59},
+		planOf("5s kill, on: [node-of:e1]"):                         {3, 31, 49},
+		planOf(killsLeader) + "bounds: {converge: 1m}":              {8, 81, 99},
+		planOf(killsLeader) + "lasts: 10m":                          {8, 585, 600},
+		planOf(killsLeader) + "lasts: 25s":                          {8, 20, 25},
+		planOf(killsLeader) + "load: {stop: 2m}":                    {8, 120, 135},
+		planOf("15s kill, on: [all]", "20s restart, on: [victims]"): {8, 41, 65},
+		planOf("15s full-disk, on: [any]"):                          {8, 41, 119},
+		"draw: {from: 15s, until: 40s, kinds: [kill]}":              {8, 61, 79},
+		"load: {ephemeral_clients: 20}":                             {8, 28, 46},
+		"load: {silences: [{client: 1, from: 100s}]}":               {8, 100, 145},
 	} {
 		s := filled(t, text)
 		assert.Equal(t, want, [3]float64{s.Load.WarmUp.Seconds(), s.Load.Stop.Seconds(), s.Lasts.Seconds()}, text)
@@ -134,30 +135,27 @@ func TestDefaultExpectations(t *testing.T) {
 	}
 	const connects = "number: 1, ephemeral: true, protocol: grpc, "
 	for _, c := range []struct{ text, with, without string }{
-		{planOf(killsLeader), "linearizable durable no-loss no-ghost expiry kept spread pushed", "monotonic-reads"},
-		{planOf(killsLeader, "20s restart, on: [victims]"), "durable expiry", "spread"},
-		{planOf("15s kill, on: [leader, follower]"), "linearizable converged", "durable expiry spread"},
-		{planOf(`15s kill, on: ["node:1"]`, `20s kill, on: ["node:2"]`), "converged", "spread"},
-		{planOf(`15s kill, on: ["node:1"]`, `50s kill, on: ["node:2"]`), "converged spread", ""},
+		{planOf(killsLeader), "linearizable durable no-loss no-ghost expiry pushed", "monotonic-reads kept spread"},
+		{planOf(killsLeader, "20s restart, on: [victims]"), "durable expiry", ""},
+		{planOf("15s kill, on: [leader, follower]"), "linearizable converged", "durable expiry"},
+		{planOf(`15s kill, on: ["node:1"]`, `20s kill, on: ["node:2"]`), "converged", ""},
 		{planOf("15s kill, on: [leader, follower]", "25s pause, on: [any]", "60s resume, on: [victims]"),
-			"converged", "spread"},
+			"converged", ""},
 		{planOf("15s clock-offset, on: [clients], offset: 5m"), "expiry pushed", ""},
 		{planOf(`15s lossy-link, sides: [["zone:a"], ["zone:b"]], share: 0.03`) +
 			"cluster: {zones: [{name: a, nodes: [1, 2]}, {name: b, nodes: [3]}]}", "converged expiry", "pushed"},
 		{planOf("15s kill, on: [all]"), "exercised", "durable converged"},
-		{planOf("15s partition, sides: [[leader], [others]]"), "durable spread", ""},
+		{planOf("15s partition, sides: [[leader], [others]]"), "durable", ""},
 		{planOf("15s zone, on: [leader]"), "durable", "expiry pushed"},
-		{planOf("15s bridge, on: [any]"), "linearizable kept no-loss no-ghost available", "converged durable"},
-		{planOf("15s bridge, on: [any]", "30s heal"), "converged durable", "spread"},
-		{planOf("15s slow-link, delay: 50ms"), "converged durable", "spread"},
+		{planOf("15s bridge, on: [any]"), "linearizable no-loss no-ghost available", "converged durable"},
+		{planOf("15s bridge, on: [any]", "30s heal"), "converged durable", ""},
+		{planOf("15s slow-link, delay: 50ms"), "converged durable", ""},
 		{planOf("15s lossy-link, sides: [[leader], [follower]], share: 0.05"), "converged durable pushed", ""},
-		{planOf(killsLeader) + "lasts: 1m", "no-ghost", "expiry"},
+		{planOf(killsLeader) + "lasts: 50s", "no-ghost", "expiry"},
 		{"load: {ephemeral_clients: 1, stop: 2m}", "exercised", ""},
 		{"load: {ephemeral_clients: 1, stop: 2m, silences: [{client: 1, from: 40s}]}", "no-loss", "exercised"},
 		{"load: {persistent_clients: 4, read_share: 0.01}", "linearizable", "exercised"},
 		{planOf(killsLeader) + "expect: {durable: violated}", "durable", "linearizable"},
-		{planOf("15s blind-balancer, on: [any]"), "kept", ""},
-		{planOf("15s blind-balancer, on: [any]") + "load: {ephemeral_clients: 2}", "no-loss", "kept"},
 		{beside(connects + "actions: [{at: 15s, do: register}]"), "converged", "no-loss as-written"},
 		{beside(connects + "actions: [{at: 25s, do: register}]"), "no-loss as-written", ""},
 		{beside(connects + "actions: [{at: 25s, do: register, every: 2s, until: 30s}]"), "converged", "no-loss"},
@@ -166,9 +164,9 @@ func TestDefaultExpectations(t *testing.T) {
 		{beside("number: 1, ephemeral: true, actions: [{at: 15s, do: register}]"), "no-loss", ""},
 		{beside("number: 2, actions: [{at: 25s, do: register}]"), "converged", "no-ghost"},
 		{beside("actions: [{at: 25s, do: observe}]"), "no-ghost", ""},
-		{"load: {protocol: grpc}", "no-loss", "kept spread"},
+		{"load: {protocol: grpc}", "no-loss", ""},
 		{"load: {ephemeral_clients: 20}", "no-loss no-ghost expiry pushed", "durable linearizable"},
-		{"load: {ephemeral_clients: 20, roll_calls: []}", "no-loss no-ghost", "expiry pushed"},
+		{"load: {ephemeral_clients: 20, steady_calls: {interval: 0s}}", "no-loss no-ghost", "expiry pushed"},
 		{"load: {read_modes: [local]}", "durable", "linearizable local-reads-linearizable"},
 		{"load: {observe_interval: 0}", "linearizable", "converged available"},
 	} {

@@ -13,7 +13,8 @@
 //	a new role, such as leader                     role.go, internal/runner/execution/role_targets.go
 //	how a scenario file is read and checked        file.go, limits.go, plan_problems.go
 //	a new field of scenario files                  scenario.go, limits.go, cmd/muster/scenarios/field_notes.go
-//	the defaults of omitted fields                 defaults.go, defaults_times.go, defaults_expect.go
+//	the defaults of omitted fields                 defaults.go, defaults_expect.go
+//	when clients work, and how long a run lasts    schedule.go, schedule_steady.go, phase.go
 //	the list of the node's deliberate bugs         defects.go
 //	how random faults are drawn                    planner.go, drawings.go
 //	the search for failures                        internal/search/explore/search.go

@@ -92,7 +92,7 @@ func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 const partialEvery = 5
 
 // partialEnding returns the last steps of such a plan, and nil for any other. Each step restarts the cluster's time to
-// adapt, so the partition is the only fault. It lasts for that bound and a visit, or else for the whole Draw.
+// adapt, so the partition is the only fault. It lasts for that bound and two writes, or else for the whole Draw.
 func (s Scenario) partialEnding(random *rand.Rand) Plan {
 	if random.IntN(partialEvery) > 0 {
 		return nil
@@ -103,6 +103,8 @@ func (s Scenario) partialEnding(random *rand.Rand) Plan {
 	if !possible {
 		return nil
 	}
-	length := s.slowed(s.recovery()) + 3*s.Load.SteadyCalls.Hold
+	// The plans of stored seeds depend on this length, so it does not follow the steady calls.
+	bounds, poll := s.Bounds.OrDefaults(), max(s.Load.ObserveInterval, 2*time.Second)
+	length := s.slowed(s.recovery()) + 2*(s.slowed(max(bounds.Sync, bounds.Push))+time.Second) + 3*poll
 	return Plan{At(max(d.From, d.Until-length), cut), At(d.Until, Heal())}
 }

@@ -56,7 +56,7 @@ func TestDrawnPlansAreSoundAndEndQuietly(t *testing.T) {
 }
 
 func TestDrawsHoldEveryShapeOfPartialPartition(t *testing.T) {
-	const held = 43 * time.Second // the bound and a roll call
+	const held = 43 * time.Second // the bound and two writes
 	for kind, fewestNodes := range map[run.Kind]int{
 		run.KindPartition: 3, run.KindCut: 3, run.KindBridge: 3, run.KindMajorityRing: 4,
 	} {

@@ -58,8 +58,8 @@ func (s Scenario) Edited(values map[string]string) (Scenario, error) {
 // retimed returns an edited scenario of the catalog with the times that follow from its new values.
 func (s Scenario) retimed(before Scenario) Scenario {
 	s.open = before.open
-	if calls := s.Load.SteadyCalls; calls != before.Load.SteadyCalls && calls.Interval > 0 {
-		s = s.WithSteadyCalls(calls)
+	if s.Lasts > before.Lasts && SamePlan(s.Plan, before.Plan, len(s.Plan)) {
+		s.open.stop = false // a longer run only adds time to watch
 	}
 	return s.Scheduled(OwnNode())
 }

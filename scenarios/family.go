@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/verdict"
 	"muster/model"
 )
 
@@ -101,9 +100,8 @@ func newSurvey(s Scenario, stop time.Duration) Scenario {
 	s.Load.Stop = stop
 	s.Load.SteadyCalls = rareCalls
 	s = withDefaults(s)
-	s.Expect = s.Expect.Without(verdict.Probed)
 	s.open.moves = false
-	return s.Scheduled(OwnNode())
+	return s
 }
 
 // rareCalls are the steady calls of a family, which has too many runs for the usual pace.
@@ -129,9 +127,13 @@ func (s Scenario) Family() (Family, bool) {
 	return all[i], true
 }
 
-// Hurried returns a branch with a quarter of its bounds for a recovery, and the shorter length that those need. A healthy
-// cluster usually meets them. A pass then implies one with the whole bounds, and spares most of the wait.
+// Hurried returns a branch with a quarter of its bounds for a recovery, and the shorter length that those need. A
+// healthy cluster usually meets them, which spares most of the wait. A harm that begins only after that end is missed,
+// so a branch whose disk keeps failing stays as it is.
 func (s Scenario) Hurried() Scenario {
+	if s.outlook().failing {
+		return s
+	}
 	bounds := s.Bounds.OrDefaults()
 	s.Bounds.Converge = bounds.Converge / 4
 	s.Bounds.Detect = min(bounds.Detect, s.Bounds.Converge)

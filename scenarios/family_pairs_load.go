@@ -36,7 +36,8 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Cluster:  Nodes(pairNodes),
 		Load: model.Load{
 			EphemeralClients: 3, PersistentClients: 4, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
-			OperationsPerSecond: 4, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+			OperationsPerSecond: float64(len(rounds)),
+			ReadShare:           0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
 			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop,
 			Scripted: scripts, Silences: []model.Silence{silence},

@@ -211,12 +211,20 @@ func (s *Scenario) derive(given func(field string) bool, isComplete bool) []prob
 	}
 	s.Load = s.Load.Migrated()
 	if !isComplete {
-		s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool { return !given("bounds." + name) })
+		s.writtenBounds = slices.DeleteFunc(facts.BoundNames(), func(name string) bool {
+			return !given("bounds." + name)
+		})
 		s.fillDefaults(given)
 	}
-	isOff := given("load.steady_calls.interval") && s.Load.SteadyCalls.Interval == 0
-	if given("load.steady_calls") && !given("load.steady_calls.hold") && !isOff {
+	isWritten := func(key string) bool { return given("load.steady_calls." + key) }
+	isOff := isWritten("interval") && s.Load.SteadyCalls.Interval == 0
+	isWhole := isComplete && isWritten("interval") && isWritten("hold") // as muster prints them
+	if given("load.steady_calls") && !isOff && !isWhole {
 		*s = s.WithSteadyCalls(s.Load.SteadyCalls)
+		s.open.fixedSteady = fixedSteady{
+			isWritten("roaming_interval"), isWritten("subscribers"), isWritten("deaths"), isWritten("lease"),
+			isWritten("servers"),
+		}
 	}
 	*s = s.Scheduled(OwnNode())
 	if longest := time.Duration(longestRun); s.Lasts > longest {

@@ -18,6 +18,16 @@ import (
 	"muster/model/run"
 )
 
+// requireSameFields compares what some scenarios say, without what their schedules have noted.
+func requireSameFields(t *testing.T, want, got []Scenario) {
+	t.Helper()
+	require.Len(t, got, len(want))
+	for i, s := range want {
+		s.open, s.Promised = got[i].open, got[i].Promised
+		require.Equal(t, s, got[i])
+	}
+}
+
 // Whatever is in the catalog can be written out, given another name, and read again as the same scenario.
 func TestFilesHoldWhatTheCatalogHolds(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "own.json")
@@ -35,7 +45,7 @@ func TestFilesHoldWhatTheCatalogHolds(t *testing.T) {
 		own[i].File = path
 		own[i].SharesFile = true
 	}
-	require.Equal(t, own, read)
+	requireSameFields(t, own, read)
 }
 
 // What `muster scenarios --json` of an earlier release wrote is read as what it said.
@@ -48,6 +58,7 @@ func TestFilesOfEarlierReleases(t *testing.T) {
 	require.Len(t, read, 45)
 	for i := range read {
 		read[i].File = ""
+		read[i].Promised = nil
 	}
 	again, err := json.Marshal(read)
 	require.NoError(t, err)
@@ -174,7 +185,7 @@ func TestTimesInFilesMayBeText(t *testing.T) {
 		require.NoError(t, err, name)
 		want := whole
 		want.File = path
-		require.Equal(t, []Scenario{want}, read, name)
+		requireSameFields(t, []Scenario{want}, read)
 	}
 }
 
@@ -233,7 +244,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 			require.NoError(t, err)
 			want := want
 			want.File = path
-			require.Equal(t, []Scenario{want}, read)
+			requireSameFields(t, []Scenario{want}, read)
 		})
 	}
 }

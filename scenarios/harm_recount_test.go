@@ -33,7 +33,7 @@ var (
 	harmSentence = regexp.MustCompile(
 		`^(Raft|Distro) at (?:subscribers? )?([^:]+): (.*?([\d.]+ s).*), from ([\d.]+ s) to ([\d.]+ s|the end) \(`)
 	countedNoun = regexp.MustCompile(`(\d+) (?:live |dead )?(write|read|heartbeat|look-up|instance)`)
-	stoppedNoun = regexp.MustCompile(`no (?:test )?(\S+) succeeded for [\d.]+ s(?:, and (\d+) failed)?`)
+	stoppedNoun = regexp.MustCompile(`no (\S+) succeeded for [\d.]+ s(?:, and (\d+) failed)?`)
 	kindsByWord = [][2]string{
 		{"succeeded for", account.Stopped}, {"failed over", account.Failed}, {"took up to", account.Slow},
 		{"missing", "missing"}, {"stale", "stale"}, {"unhealthy", "unhealthy"}, {"twice", "duplicated"},

@@ -21,7 +21,7 @@ import (
 	"muster/sim/trace"
 )
 
-// The links fail from linksFailAt to linksHealAt. That leaves time for the bound, a roll call and an expiry.
+// The links fail from linksFailAt to linksHealAt. That leaves time for the bound and an expiry.
 const (
 	linksFailAt = 20 * time.Second
 	linksHealAt = 105 * time.Second
@@ -90,7 +90,7 @@ func requireAvailable(t *testing.T, s scenarios.Scenario, seed uint64, isTight b
 	silentSince := map[string]time.Duration{} // by address
 	for _, o := range in.History.Operations() {
 		call := o.Invoked
-		if strings.HasPrefix(call.Client, "test-call-silent") && call.Instance != nil {
+		if strings.Contains(call.Client, "-mortal-") && call.Instance != nil {
 			silentSince[call.Instance.IP] = o.Completed.T
 		}
 		for _, listed := range o.Completed.Instances {

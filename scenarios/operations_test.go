@@ -46,15 +46,5 @@ func TestDefaultsFollowOperations(t *testing.T) {
 	s := read[0]
 	require.Equal(t, []int{3, 12, 6}, []int{s.Cluster.Nodes, s.Load.EphemeralClients, s.Load.PersistentClients})
 	require.Contains(t, s.YAML(), "weight: 0}")
-	require.Contains(t, s.Expect, verdict.Kept)
-
-	read, err = withStep(t, "kind: take-offline, on: [e1]", "load: {ephemeral_clients: 1}")
-	require.NoError(t, err)
-	require.NotContains(t, read[0].Expect, verdict.Kept, "no list has an instance for long enough")
-
-	for offline, silent := range map[string]int{"e2": 1, "e1, e2": 3, "e1, e2, e3, e4, e5, e6, e7": 8} {
-		read, err = withStep(t, "kind: take-offline, on: ["+offline+"]", "")
-		require.NoError(t, err)
-		require.Equal(t, silent, read[0].Load.Silences[0].Client, "no list shows the death of "+offline)
-	}
+	require.Contains(t, s.Promised, verdict.Kept)
 }

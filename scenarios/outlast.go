@@ -77,8 +77,8 @@ func (t startedTimer) String() string {
 	return text
 }
 
-// startedTimers returns those of a system's timers, and the lease, that the faults start. The latest comes first, and stands
-// for all that have its effect.
+// startedTimers returns those of a system's timers, and the lease, that the faults start. The latest comes first,
+// and stands for all that have its effect.
 func (s Scenario) startedTimers(on System) []startedTimer {
 	timers, restart := on.Timers, on.Boot
 	if s.Cluster.AsNacos {
@@ -132,7 +132,8 @@ func (s Scenario) whyUnseen(t startedTimer) string {
 	if s.Lasts >= t.seen {
 		return ""
 	}
-	why := fmt.Sprintf("the run ends %s after the last step", words.Bound(max(s.Lasts-s.lastFault(), 0).Round(time.Second)))
+	left := max(s.Lasts-s.lastFault(), 0).Round(time.Second)
+	why := fmt.Sprintf("the run ends %s after the last step", words.Bound(left))
 	enough := s.outlasting(t)
 	if enough.CheckSize() != nil {
 		return why + "; with this load, a run that shows it would be too large"

@@ -26,7 +26,8 @@ func TestOver(t *testing.T) {
 	require.Equal(t, over.Bounds.UnhealthyAfter, over.Bounds.RemovedAfter, "its instances are never unhealthy: they go")
 	require.Equal(t, tightBounds.Converge, over.Bounds.Converge)
 	require.Equal(t, killed.Plan[0], over.Plan[0])
-	require.Equal(t, killed.Plan[1].At-5*time.Second, over.Plan[1].At, "its instances expire that much sooner")
+	require.Greater(t, over.Plan[1].At, over.Plan[0].At+over.Bounds.Converge+over.Bounds.RemovedAfter,
+		"a connection can expire after the takeover")
 	require.Contains(t, ReplayCommand(StageSimulated, over, 7), "leader-killed --seed 7 --protocol grpc")
 	for protocol, want := range map[model.Protocol]string{"": "", model.HTTP: "", model.GRPC: "grpc"} {
 		require.Equal(t, want, resolved(t, killed.Over(protocol), 7).Run(StageSimulated).Protocol)
@@ -35,7 +36,7 @@ func TestOver(t *testing.T) {
 	require.NoError(t, err)
 	again, err := Parse(details)
 	require.NoError(t, err)
-	require.Equal(t, over, again, "the stored scenario is identical")
+	requireSameFields(t, []Scenario{over}, []Scenario{again})
 
 	over.Profiles = []Profile{Nacos1}
 	require.ErrorContains(t, over.Validate(), "protocol grpc is not supported by the profile nacos1")

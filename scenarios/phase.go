@@ -25,8 +25,8 @@ const shortPeriod = 5 * time.Second
 // must repeat one run, so it gets none of the defaults for objectives.
 func (s Scenario) IsReproducer() bool { return !s.open.any && s.Seed != nil }
 
-// WithPhases returns a scenario that has objectives, or is from the catalog, with a ShiftWithin that covers the periodic
-// tasks of a system. If the seeds cannot move the plan of one with objectives, the omission says why.
+// WithPhases returns a scenario that has objectives, or is from the catalog, with a ShiftWithin that covers the
+// periodic tasks of a system. If the seeds cannot move the plan of one with objectives, the omission says why.
 func (s Scenario) WithPhases(on System) (_ Scenario, omitted []run.Omission) {
 	period := roundUp(max(on.Period, shortPeriod), shortPeriod)
 	hasFaults := len(s.Plan) > 0 || s.Draw != nil
@@ -115,12 +115,13 @@ func (s Scenario) inPhase(seed uint64) (_ Scenario, phase *run.Phase) {
 }
 
 // movedTo returns a scenario of the catalog with its faults at a position in ShiftWithin. At 0 they stay. A last fault
-// that outlasts its bound also becomes longer, because it may start a periodic task itself. With these two factors, eight
-// seeds spread its end evenly over ShiftWithin, and over each third of that.
+// that outlasts its bound also becomes longer, because it may start a periodic task itself. With these two factors,
+// eight seeds spread its end evenly over ShiftWithin, and over the usual periods of tasks.
 func (s Scenario) movedTo(position float64) Scenario {
 	last := len(s.Plan) - 1
 	if last > 0 && s.Plan[last].Fault.Kind.Ends() && s.Plan[last].At-s.Plan[last-1].end() > s.recovery() {
-		s = s.Delayed(s.Plan[last].At, fractionOf(s.ShiftWithin/3, math.Mod(2*position, 1)))
+		within := cmp.Or((s.ShiftWithin / 3).Truncate(2*shortPeriod), s.ShiftWithin/3)
+		s = s.Delayed(s.Plan[last].At, fractionOf(within, math.Mod(2*position, 1)))
 	}
 	s = s.Delayed(s.Load.WarmUp, offsetIn(s.ShiftWithin, position))
 	s.ShiftWithin = 0

@@ -207,7 +207,11 @@ func (r *records) stretches() (all []wrongStretch) {
 			if at.service != id.service {
 				continue
 			}
-			all = append(all, r.follow(id, lists, r.presence)...)
+			for _, s := range r.follow(id, lists, r.presence) {
+				// A steady death harms only if it expires late, and a subscriber's list only if a push is late.
+				s.isUnsure = id.service.IsSteady() && (kindsOfFlaws[s.how] == "dead" || model.IsSteady(s.holder))
+				all = append(all, s)
+			}
 			for _, s := range r.follow(id, lists, r.staleness) {
 				s.isUnsure = id.ephemeral
 				all = append(all, s)

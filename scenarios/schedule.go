@@ -30,6 +30,9 @@ type System struct {
 	ShortLeases bool
 	// IsRunning is set for a user's running cluster.
 	IsRunning bool
+	// IsTuned is set if only the user's settings have moved the bounds since the last schedule. A file's own times
+	// already allow for those.
+	IsTuned bool
 	// Restarts is the time that a run needs more if it restarts nodes, and Margin the time that every run does.
 	Restarts, Margin time.Duration
 	// Period is that of its longest periodic task, or 0.
@@ -55,9 +58,9 @@ type derivedTimes struct {
 	patience time.Duration
 }
 
-// Scheduled returns the scenario with all that it leaves unset derived for a system: its times, its steady calls and its
-// expectations. It replaces an earlier schedule. A length that is set grows by as much as the system needs longer to
-// recover than the earlier ones did.
+// Scheduled returns the scenario with all that it leaves unset derived for a system: its times, its steady calls and
+// its expectations. It replaces an earlier schedule. A length that is set grows by as much as the system needs longer
+// to recover than the earlier ones did.
 func (s Scenario) Scheduled(on System) Scenario {
 	l, unset, last := &s.Load, &s.open, &s.open.derived
 	unset.stop = unset.stop && l.Stop == last.stop
@@ -79,7 +82,8 @@ func (s Scenario) Scheduled(on System) Scenario {
 		s.Plan[len(s.Plan)-1].At = last.held
 	}
 	var slower time.Duration
-	if last.patience > 0 && !s.Applications.Any() {
+	keepsTimes := s.Applications.Any() || on.IsTuned && !s.IsBuiltIn()
+	if last.patience > 0 && !keepsTimes {
 		slower = max(s.patience(on)-last.patience, 0)
 	}
 	last.patience = max(last.patience, s.patience(on))
@@ -134,6 +138,10 @@ func (s Scenario) Length(on System) time.Duration {
 			length = max(length, silence.From+s.lease()+bounds.Orphaned+quiet)
 		}
 	}
+	if s.mayStrandSubscribers() {
+		const pushLease = 30 * time.Second // until it has passed, no list proves that a subscriber polls again
+		length = max(length, s.lastFault()+pushLease+l.Timeout+2*l.SteadyCalls.Hold)
+	}
 	if s.outlook().failing {
 		length += time.Minute // the node may exit late, and the others must then recover
 	}
@@ -166,7 +174,11 @@ func (s Scenario) settled(on System) time.Duration {
 		bound = bounds.Converge
 	}
 	// Even without a fault, the load needs some time to make enough calls.
-	return max(s.after(s.lastFault(), bound)+s.restarts(on), s.Load.WarmUp+bounds.Converge, s.Load.SteadyCalls.From)
+	settled := max(s.after(s.lastFault(), bound)+s.restarts(on), s.Load.WarmUp+bounds.Converge)
+	if calls := s.Load.SteadyCalls; calls.From > 0 { // the first death comes within a hold
+		return max(settled, calls.From+calls.Hold)
+	}
+	return settled
 }
 
 // after returns when a bound has passed since a change.
@@ -183,7 +195,8 @@ func (s Scenario) mayLoseNode() bool {
 // restarts returns how much longer the run needs for nodes that start slowly.
 func (s Scenario) restarts(on System) time.Duration {
 	kinds := s.Plan.Kinds()
-	switch mayRestart := s.Draw != nil || slices.Contains(kinds, run.KindRestart) || run.AnyHas(kinds, run.ChangesBuild); {
+	mayRestart := s.Draw != nil || slices.Contains(kinds, run.KindRestart) || run.AnyHas(kinds, run.ChangesBuild)
+	switch {
 	case !mayRestart:
 		return 0
 	case !s.Cluster.AsNacos:

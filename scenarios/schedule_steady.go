@@ -8,6 +8,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/run"
 )
 
 const (
@@ -17,6 +18,9 @@ const (
 	// longestAwaitedLease is the longest lease of theirs for whose end a run is made longer.
 	longestAwaitedLease = 5 * time.Minute
 )
+
+// fixedSteady says which fields of the steady calls stay as they are written, even if that is zero.
+type fixedSteady struct{ roaming, subscribers, deaths, lease, servers bool }
 
 // WithSteadyCalls returns the scenario with steady calls, whose zero fields [Scenario.Scheduled] derives.
 func (s Scenario) WithSteadyCalls(written model.SteadyCalls) Scenario {
@@ -29,8 +33,8 @@ func (s Scenario) WithSteadyCalls(written model.SteadyCalls) Scenario {
 // steadyCalls returns the steady calls that suit the scenario on a system.
 func (s Scenario) steadyCalls(on System) model.SteadyCalls {
 	const (
-		// A larger cluster shares the calls of this many nodes, and a long run has at most these many turns and visits.
-		nodesAtFullPace     = 5
+		// At most this many nodes are called in a second, and a long run has at most these many turns and visits.
+		nodesAtFullPace     = 3
 		maxTurns, maxVisits = 20_000, 2000
 	)
 	l, calls, bounds := s.Load, s.open.writtenSteady, s.Bounds.OrDefaults()
@@ -42,25 +46,27 @@ func (s Scenario) steadyCalls(on System) model.SteadyCalls {
 		busy = s.Lasts
 	}
 	roaming := max(time.Second, (busy / maxTurns).Truncate(time.Second))
-	pinned := roaming * time.Duration(max(s.Cluster.Nodes, nodesAtFullPace)) / nodesAtFullPace
+	pinned := roaming * time.Duration((s.Cluster.Nodes+nodesAtFullPace-1)/nodesAtFullPace)
 	if on.IsRunning {
 		pinned *= 2
 	}
-	if measures := calls.Interval == 0 || !s.IsBuiltIn(); measures { // a family or a search has no objectives
+	isThrifty := s.IsBuiltIn() && calls.Interval > 0 // a family or a search, which makes many runs
+	fixed := s.open.fixedSteady
+	if !isThrifty && !fixed.roaming {
 		calls.RoamingInterval = cmp.Or(calls.RoamingInterval, min(roaming, cmp.Or(calls.Interval, roaming)))
 	}
 	calls.Interval = cmp.Or(calls.Interval, pinned)
 	seen := s.slowed(max(bounds.Sync, bounds.Push)) + l.ObserveInterval
-	calls.Hold = max(seen, time.Second, (busy / maxVisits).Truncate(time.Second))
+	calls.Hold = cmp.Or(calls.Hold, max(seen, time.Second, (busy/maxVisits).Truncate(time.Second)))
 	needs := func(p verdict.Property) bool {
-		isWanted := s.expects(p) || !s.IsBuiltIn() && !slices.Contains(s.Ignore, p)
+		isWanted := s.expects(p) || !isThrifty && !slices.Contains(s.Ignore, p)
 		return isWanted && slices.Contains(on.Promises, p) && l.ObserveInterval > 0
 	}
-	calls.Subscribers = calls.Subscribers || needs(verdict.Pushed) && l.Registers(true)
-	calls.Deaths = calls.Deaths || needs(verdict.Expiry) && l.Registers(true)
-	calls.Servers = calls.Servers || needs(verdict.Probed) && s.canProbe()
+	fill(&calls.Subscribers, calls.Subscribers || fixed.subscribers, needs(verdict.Pushed) && l.Registers(true))
+	fill(&calls.Deaths, calls.Deaths || fixed.deaths, needs(verdict.Expiry) && l.Registers(true))
+	fill(&calls.Servers, calls.Servers || fixed.servers, needs(verdict.Probed) && s.canProbe())
 	isShorter := shortLease < cmp.Or(l.Lease, bounds.RemovedAfter)
-	if calls.Deaths && on.ShortLeases && l.Protocol != model.GRPC && isShorter {
+	if calls.Deaths && on.ShortLeases && l.Protocol != model.GRPC && isShorter && !fixed.lease {
 		calls.Lease = cmp.Or(calls.Lease, shortLease)
 	}
 	return calls
@@ -71,6 +77,21 @@ func (s Scenario) canProbe() bool {
 	switchesOff := func(argument string) bool { return strings.Contains(argument, "-health-checks") }
 	hasChecks := !slices.ContainsFunc(s.Cluster.Arguments, switchesOff)
 	return s.Load.Registers(false) && s.Load.Servers == 0 && hasChecks && !s.staysSlow()
+}
+
+// mayStrandSubscribers reports whether a fault may leave the steady subscribers without any node to poll, so that they
+// back off. Families and searches, which have no roaming clients, cannot afford to wait for them.
+func (s Scenario) mayStrandSubscribers() bool {
+	calls := s.Load.SteadyCalls
+	hitsAll := func(step Step) bool {
+		f := step.Fault
+		family := f.Kind.Fault().Family
+		hitsAllNodes := slices.Contains(f.On, All) || len(f.On) >= s.Cluster.Nodes
+		isCutOff := f.namesWorkload() && family != run.ClockFamily
+		return !f.Kind.Ends() && (isCutOff || hitsAllNodes && (f.Kind.Stops() || family == run.DefectFamily))
+	}
+	polls := calls.Subscribers && calls.RoamingInterval > 0 && s.Load.Protocol != model.GRPC
+	return polls && slices.ContainsFunc(s.Plan, hitsAll)
 }
 
 // witnessTime returns the time in which the steady clients make each kind of write, and its effect is observed. That

@@ -36,6 +36,9 @@ func (s Scenario) Over(protocol model.Protocol) Scenario {
 	if protocol == model.GRPC && s.Load.Subscribers == 0 && s.Load.EphemeralServices > 0 {
 		s.Load.Subscribers = subscribersOver
 	}
+	if hasSchedule := s.open.derived.patience > 0; !hasSchedule { // as in a search, which derives one in the end
+		return s
+	}
 	return s.Scheduled(OwnNode())
 }
 

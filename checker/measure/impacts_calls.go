@@ -91,8 +91,10 @@ func raiseToUnseen(in history.Input, i *verdict.Impact, side []*model.Operation)
 		from := max(fault.At, side[0].Invoked.T)
 		later := facts.InvokedFrom(side, from)
 		served := slices.IndexFunc(later, account.Succeeded)
+		machine := placesOf(in).machines[side[0].Invoked.Client].Name
+		stopsSide := fault.Kind.Stops() && slices.Contains(fault.Machines, machine)
 		switch {
-		case !facts.HitsNode(in.Run, fault):
+		case stopsSide || !facts.HitsNode(in.Run, fault):
 		case served >= 0:
 			i.UpTo = max(i.UpTo, milliseconds(later[served].Invoked.T-from))
 		default:

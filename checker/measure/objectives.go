@@ -131,8 +131,11 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 	case isUnobserved:
 		return conclude.Undecided(v, verdict.CauseUnobserved, "%s; %s", unobserved, adviceOnUnobserved(whole))
 	case impact.UpTo > limit:
-		return conclude.Undecided(v, verdict.CauseLoadStopped,
-			"%s; to decide it, set load.steady_calls.roaming_interval to 250ms", measured)
+		remedy := "set load.steady_calls.roaming_interval to 250ms"
+		if load, _ := in.Load(); load.Variety.QuietFor > 0 {
+			remedy = "remove load.variety.quiet_for, since no client calls in that phase"
+		}
+		return conclude.Undecided(v, verdict.CauseLoadStopped, "%s; to decide it, %s", measured, remedy)
 	case impact.AtLeast && slices.Contains(ofOutages, k.Name):
 		return conclude.Undecided(v, verdict.CauseLoadStopped, "%s; to decide it, make clients call through each "+
 			"fault and its recovery: leave out lasts and load.steady_calls", measured)

@@ -47,7 +47,8 @@ func TestAdviceOnAnUntriedRecoveryNeverLowersATime(t *testing.T) {
 	} {
 		a := story.Adviser{
 			Property: verdict.Available, Cause: verdict.CauseLoadStopped, Run: run.Run{Options: c.options},
-			Plan: restart, Load: model.Load{PersistentClients: 2, Stop: c.stop, SteadyCalls: c.calls, ObserveInterval: s},
+			Plan:   restart,
+			Load:   model.Load{PersistentClients: 2, Stop: c.stop, SteadyCalls: c.calls, ObserveInterval: s},
 			Bounds: story.Bounds{Sync: 5 * s}, End: c.end, LastStep: 36 * s, Settled: 51 * s, Recovers: true,
 		}
 		assert.Equal(t, c.want, a.Advise().String(), name)

@@ -66,7 +66,7 @@ type Verdict struct {
 	Wording string `json:"wording,omitempty"`
 	// Excused counts what would have been a violation without the run's tolerances. Reason says so, too.
 	Excused []Excuse `json:"excused,omitempty"`
-	// Unchecked says why a verdict that holds could not check a part of its property. Reason says so, too.
+	// Unchecked says why an expected verdict that holds could not check a part of its property. Reason says so, too.
 	Unchecked string `json:"unchecked,omitempty"`
 	// Unjudged says which calls failed, and for how long, under a fault for which the system promises nothing. Reason
 	// says so, too.

@@ -191,8 +191,8 @@ const (
 
 // Promisable lists the properties that a run is judged by if its system promises them, whatever it expects.
 var Promisable = []Property{
-	Linearizable, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed, AsWritten, Services,
-	Pushed, NoRepeat, Available, Steady, Answers,
+	Linearizable, MonotonicReads, Durable, Converged, NoLoss, Kept, Spread, NoGhost, Expiry, Probed, AsWritten,
+	Services, Pushed, NoRepeat, Available, Steady, Answers,
 }
 
 // Ignorable lists the properties that are judged by default, and that a scenario may ignore.

@@ -32,7 +32,7 @@ var (
 	usersNamespaces = []string{"public", "prod", "staging", "kept", "created", "deleted", "muster-check"}
 	usersNames      = []string{
 		"ephemeral-1", "persistent-1", "probed-1", "failover-probe", "check", "orders", "hidden",
-		"test-call-ephemeral", "test-call-persistent",
+		model.SteadyEphemeral, model.SteadyPersistent,
 	}
 	usersHosts = []string{"10.2.0.1", "10.3.0.1"}
 )

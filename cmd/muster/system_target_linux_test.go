@@ -21,7 +21,7 @@ import (
 
 // shortLoad begins a scenario that judges no timing, since the host may be busy.
 const shortLoad = `
-load: {warm_up: 0s, stop: 14s, roll_calls: [], operations_per_second: 20}
+load: {warm_up: 0s, stop: 14s, steady_calls: {interval: 0s}, operations_per_second: 20}
 expect: {scoped: holds}
 `
 

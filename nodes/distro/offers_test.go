@@ -147,6 +147,29 @@ func TestACopyOfOldNewsGetsNoNewGrace(t *testing.T) {
 	}
 }
 
+// A client may die just before a heal, after which a node that never knew it is responsible.
+func TestNodesSoonAgreeOnADeadClientWithAShortLease(t *testing.T) {
+	const s = time.Second
+	for lease, within := range map[int]time.Duration{5000: 15 * s, 9000: 20 * s, 12000: 20 * s} {
+		for phase := range 10 {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t, names...)
+				time.Sleep(6*time.Second + time.Duration(phase)*time.Second/2)
+				instance := owned("a:1", 1)
+				instance.Metadata = map[string]string{registry.DeleteTimeoutKey: fmt.Sprint(lease)}
+				require.NoError(t, c.nodes["b:2"].registry.ApplyList(registry.ClientData{
+					ID:        registry.ClientID(instance.IP, instance.Port, true),
+					Published: []registry.ServicePublished{{Service: orders, Published: instance}},
+				}))
+				time.Sleep(within + time.Second/2)
+				synctest.Wait()
+				require.Equal(t, c.nodes["a:1"].has(instance), c.nodes["b:2"].has(instance),
+					"%d ms, phase %d", lease, phase)
+			})
+		}
+	}
+}
+
 func TestAListWithoutHeartbeatsVouchesForItsCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		holder := registry.New(registry.Options{

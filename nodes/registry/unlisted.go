@@ -15,19 +15,19 @@ import (
 // know. One heartbeat fits between two verifications.
 const Untold = 5 * time.Second
 
-// DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. It drops the
-// expired ones, unless they were heard from within grace; 15 s covers a change of responsibility. After half the grace
-// it returns the living ones, for the peer to Adopt. Both lists of ids are sorted.
+// DropUnlisted looks at the copies that a peer is responsible for but did not list, among the covered ids. After Untold
+// it returns the living ones, for the peer to Adopt. After twice that it drops the expired ones. Both lists of ids are
+// sorted.
 //
-// A copy that would never expire is not offered: if it was deregistered, that would bring it back permanently. Its
-// client need not send heartbeats, so its grace counts from when it was last confirmed.
+// A copy that would never expire is not offered: if it was deregistered, that would bring it back permanently. It is
+// dropped once nobody has confirmed it within grace; 15 s covers a change of responsibility.
 func (r *Registry) DropUnlisted(
 	peer string, listed map[string]bool, covered func(clientID string) bool, grace time.Duration,
 ) (dropped, living []string) {
 	now := time.Now()
 	dropped = r.removeClients(func(c *client) bool {
 		silent := min(now.Sub(c.lastHeard()), now.Sub(c.legacyVerifiedAt))
-		if silent <= grace/2 || !c.isEphemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
+		if silent <= Untold || !c.isEphemeral || IsConnection(c.id) || c.socket != nil || !covered(c.id) ||
 			listed[c.id] || r.options.Owner == nil || r.options.Owner(r.options.Profile.tagOf(c.id)) != peer {
 			return false
 		}
@@ -38,7 +38,7 @@ func (r *Registry) DropUnlisted(
 		if anyUnexpiredAt(all, now.Add(delayAllowance)) {
 			living = append(living, c.id)
 		}
-		return silent > grace && !anyUnexpiredAt(all, now.Add(-Untold))
+		return silent > 2*Untold && !anyUnexpiredAt(all, now.Add(-Untold))
 	})
 	assert.Sometimes(len(dropped) > 0, "a copy that its node no longer lists is dropped", nil)
 	slices.Sort(living)

@@ -1,4 +1,4 @@
-# A killed leader, with the same load in every revision. It has no roll calls, and is long enough to decide each check.
+# A killed leader, with the same load in every revision. It has no steady calls, and is long enough to decide each check.
 name: plain
 claim: Another node takes over from a killed leader.
 profiles: [nacos2, nacos1]

@@ -91,6 +91,7 @@ func newRig(t *testing.T, nodes int) *rig {
 	load.WarmUp, load.BeatInterval, load.ObserveInterval, load.OperationsPerSecond = 0, time.Second/2, time.Second/4, 50
 	r.Scenario.Bounds = history.Bounds{Converge: time.Second, Sync: time.Second, MinOperations: 10}
 	r.Scenario.Expect = scenarios.Expect{verdict.Scoped: verdict.Holds, verdict.Exercised: verdict.Holds}
+	r.Scenario.Ignore = verdict.Promisable // no node recovers from a fault within these bounds
 	return r
 }
 
@@ -224,6 +225,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 
 	r.Scenario.Load.ReadModes = nil
 	r.Scenario.Expect = scenarios.Expect{verdict.Linearizable: verdict.Holds}
+	r.Scenario.Ignore = nil
 	_, err = r.cluster().Fit(r.Scenario, r.Seed)
 	require.NoError(t, err, "only the cluster can say that it has no linearizable reads")
 }
@@ -318,6 +320,7 @@ func TestWatch(t *testing.T) {
 	r := newRig(t, 1)
 	r.Scenario.Expect[verdict.Durable], r.Scenario.Expect[verdict.NoLoss] = verdict.Holds, verdict.Holds
 	r.Scenario.Bounds.Sync = 2 * time.Second
+	r.Scenario.Ignore = nil
 	interrupt, wait := r.start()
 	r.await("n1 leads")
 	time.Sleep(time.Second)

@@ -101,8 +101,8 @@ var notes = withObjectives(map[string]note{
 		"With `0s`, a run with `objectives` keeps the written times."},
 	"shift_within": {usual: "with `objectives`, the longest period of the system's tasks",
 		says: "Lets the seed choose the `shift`, so that 8 seeds [cover this period](objectives.md#phases)."},
-	"lasts": {usual: "long enough for the recovery, the steady calls, and the timers that the faults start", positive: true,
-		says: "The length of the run."},
+	"lasts": {usual: "long enough for the recovery, the steady calls, and the timers that the faults start",
+		positive: true, says: "The length of the run."},
 	"expect": {usual: "`holds` for what the system promises and the run can decide",
 		keys:   spelled(checker.Properties...),
 		values: spelled(verdict.Holds, verdict.Violated, verdict.Undecided),
@@ -267,9 +267,9 @@ var notes = withObjectives(map[string]note{
 		maximum: model.MaxClients,
 		says:    "How many ephemeral clients, counted from the last, deregister at `stop`."},
 	"load.steady_calls": {usual: "derived, if the load has more than scripts",
-		says: "[Further clients](scenarios.md#the-schedule) that keep making each kind of call at each node. Without " +
-			"`hold`, the omitted fields are derived."},
-	"load.steady_calls.interval": {usual: "1s; longer with over five nodes, on a `--target`, and in a run of many hours",
+		says: "[Further clients](scenarios.md#the-schedule) that keep making each kind of call at each node. The " +
+			"omitted fields are derived, unless a complete file sets `interval` and `hold`."},
+	"load.steady_calls.interval": {usual: "1s for every three nodes; longer on a `--target` or in a very long run",
 		says: "The time between two calls of a kind at one node. `0s` means no steady calls."},
 	"load.steady_calls.roaming_interval": {usual: "1s",
 		says: "The same for the clients that change their node after a failure. Outages are this exact."},

@@ -95,6 +95,7 @@ func TestSchemaAcceptsTheCatalogAndTheExamples(t *testing.T) {
 	}
 	for _, s := range scenarios.Catalog() {
 		s.Name = "own-" + s.Name
+		s.Promised = nil // only a run stores it
 		exported, err := json.Marshal([]scenarios.Scenario{s})
 		require.NoError(t, err)
 		accepts(".json", string(exported))

@@ -13,7 +13,6 @@ import (
 	"muster/checker"
 	"muster/checker/verdict"
 	"muster/internal/runner/execution"
-	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
 	"muster/model"
 	"muster/model/run"

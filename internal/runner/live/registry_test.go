@@ -38,7 +38,8 @@ func TestForRegistry(t *testing.T) {
 	require.Equal(t, killed.Expect.Without(verdict.Steady).Without(verdict.Probed), fitted.Expect,
 		"etcd promises the rest")
 	require.Equal(t, killed.Plan[0], fitted.Plan[0])
-	require.Greater(t, fitted.Plan[1].At, killed.Plan[0].At+25*time.Second+fitted.Bounds.RemovedAfter, "a lease can end")
+	require.Greater(t, fitted.Plan[1].At, killed.Plan[0].At+25*time.Second+fitted.Bounds.RemovedAfter,
+		"a lease can end")
 	require.Equal(t, []history.Condition{history.LeaderChanged}, fitted.Sometimes)
 	require.Equal(t, 15*time.Second, fitted.Bounds.RemovedAfter)
 
@@ -70,7 +71,7 @@ func TestForRegistry(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []model.ReadMode{model.ReadLocal}, fitted.Load.ReadModes)
 	require.NotContains(t, fitted.Expect, verdict.Linearizable)
-	require.Equal(t, killed.Bounds, fitted.Bounds)
+	require.Equal(t, killed.Bounds.Converge, fitted.Bounds.Converge)
 
 	for name, why := range map[string]string{"connections-move": "gRPC", "members-change": ""} {
 		scenario, err := scenarios.Find(name)

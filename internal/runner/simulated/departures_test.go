@@ -32,7 +32,7 @@ func TestASubscriberThatHasLeftIsOwedNothing(t *testing.T) {
 	slow.Test(t, "it makes several runs")
 	const unsubscribe = `{at: 15s, do: send, request: SubscribeServiceRequest, body: '{"namespace": "public", ` +
 		`"groupName": "DEFAULT_GROUP", "serviceName": "ephemeral-1", "subscribe": false}'}`
-	// The roll call has six further subscriptions.
+	// The steady calls have six further subscriptions.
 	for _, c := range []struct{ name, text, subscriptions string }{
 		{"it hangs up", oneLeaves("grpc", `{at: 15s, do: silent, hang_up: true}`), " of 8 "},
 		{"it falls silent", oneLeaves("grpc", `{at: 15s, do: silent}`), " of 8 "},

@@ -32,7 +32,7 @@ type Capabilities struct {
 	RestoreDefaults bool
 	// ProbeInstances is set if the nodes connect to persistent instances, whatever their flags.
 	ProbeInstances bool
-	// ServeAsOwnNode is set if the nodes are known to probe and to grant any lease, so that any scenario may rely on it.
+	// ServeAsOwnNode is set if the nodes are known to probe and to grant any lease, so that a scenario may rely on it.
 	ServeAsOwnNode bool
 	// CompactHistory is set if clients can discard the history that watches resume from.
 	CompactHistory bool

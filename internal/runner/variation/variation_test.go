@@ -131,7 +131,7 @@ func TestMistakesAreRefused(t *testing.T) {
 		{vary: "plan[0].fault={} plan[0].fault.kind=kill", says: "set the same field"},
 		{vary: "at=1s", says: "write plan[0].at or plan[1].at"},
 		{vary: "plan[2].at=1s", says: "plan has 2 entries"},
-		{vary: "silences[0].from=9s", says: "load.silences[0] is not written in the file"},
+		{vary: "silences[0].from=9s", says: "load.silences has 0 entries"},
 		{vary: "name=a,b", says: "cannot vary"},
 		{vary: "seed=1,2", says: "use --seeds"},
 		{vary: "load.timeuot=1s", says: "did you mean load.timeout"},

@@ -366,13 +366,18 @@ func (s Space) fit(c *Case, random *rand.Rand) bool {
 // ignore removes the ignored properties from a case.
 func (s Space) ignore(c *Case) {
 	for _, property := range s.Ignored {
-		delete(c.Scenario.Expect, property)
-		if slices.Contains(verdict.Ignorable, property) && !slices.Contains(c.Scenario.Ignore, property) {
-			c.Scenario.Ignore = append(slices.Clip(c.Scenario.Ignore), property)
-		}
+		c.ignore(property)
 		if property == verdict.Available {
-			delete(c.Scenario.Expect, verdict.Steady) // it would report the same requests
+			c.ignore(verdict.Steady) // it would report the same requests
 		}
+	}
+}
+
+// ignore keeps a property from being judged, also in a file that is saved from the case.
+func (c *Case) ignore(property verdict.Property) {
+	c.Scenario.Expect = c.Scenario.Expect.Without(property)
+	if slices.Contains(verdict.Ignorable, property) && !slices.Contains(c.Scenario.Ignore, property) {
+		c.Scenario.Ignore = append(slices.Clip(c.Scenario.Ignore), property)
 	}
 }
 

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"muster/checker/verdict"
@@ -99,13 +98,12 @@ func leaderReads(c *Case, random *rand.Rand) {
 func (c *Case) dropUnpromised() {
 	load := c.load()
 	if !c.isCluster() {
-		delete(c.Scenario.Expect, verdict.Spread)
+		c.ignore(verdict.Spread)
 	}
 	if c.mayMissMarkers() { // a watcher that misses an expiry lists that instance for ever
 		load.Variety.Watchers = false
 		load.Variety.Consumers = 0
-		delete(c.Scenario.Expect, verdict.Pushed)
-		c.Scenario.Ignore = append(slices.Clip(c.Scenario.Ignore), verdict.Pushed)
+		c.ignore(verdict.Pushed)
 	}
 }
 

@@ -167,7 +167,7 @@ func TestCasesStayInTheirSpace(t *testing.T) {
 	}})
 	require.NoError(t, s.corpus.Record([]Entry{{Case: s.planned(0).trunk}})) // nobody logged who leads
 	for number := range 200 {
-		require.NotRegexp(t, `grpc|"kept"|"--|-node"|"leader"|"follower"`, s.planned(number).trunk.Scenario.Text())
+		require.NotRegexp(t, `grpc|"kept": |"--|-node"|"leader"|"follower"`, s.planned(number).trunk.Scenario.Text())
 	}
 }
 

@@ -78,7 +78,11 @@ func (s Space) fitToDrawn(c *Case) error {
 	if len(cluster.Settings) == 0 && cluster.Defaults == "" {
 		return nil
 	}
-	return fit.ToSettings(s.system(), &c.Scenario, c.waitLonger)
+	c.schedule(s.system()) // some bounds depend on the number of writes
+	return fit.ToSettings(s.system(), &c.Scenario, func(by time.Duration) {
+		c.waitLonger(by)
+		c.schedule(s.system())
+	})
 }
 
 // drawChecks draws only the settings that make a server check itself.

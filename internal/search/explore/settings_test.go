@@ -85,6 +85,9 @@ func TestAUsersNodeGetsTheBoundsOfItsDrawnSettings(t *testing.T) {
 	require.NoError(t, err)
 	for seed := range uint64(30) {
 		want := Space{}.draw(rand.New(rand.NewPCG(seed, 1)))
-		require.Equal(t, want, users.draw(rand.New(rand.NewPCG(seed, 1))))
+		got := users.draw(rand.New(rand.NewPCG(seed, 1)))
+		require.Equal(t, want.Scenario.Cluster, got.Scenario.Cluster)
+		require.Equal(t, want.Scenario.Bounds.Sync, got.Scenario.Bounds.Sync)
+		require.GreaterOrEqual(t, got.Scenario.Bounds.Converge, want.Scenario.Bounds.Converge) // its run may be longer
 	}
 }

@@ -16,9 +16,6 @@ func singleFault(c *Case, random *rand.Rand) {
 	c.endFaultsAfter(seconds(random, 30, 90))
 }
 
-// singleFaultBy is how long after the beginning of the faults injectSingle has usually injected its fault.
-const singleFaultBy = 13 * time.Second
-
 // injectSingle adds the fault of such a case, not before from, unless the plan has one. The cluster works first, so
 // that it has something to lose.
 func (p *planner) injectSingle(from time.Duration) {

@@ -17,12 +17,10 @@ import (
 func (s Space) expectUnder(c *Case, plan scenarios.Plan) {
 	c.forgetPlan()
 	for _, property := range s.unpromisedUnder(c, plan) {
-		isVoid := func(p verdict.Property) bool { return p == property }
-		c.Scenario.Promised = slices.DeleteFunc(slices.Clone(c.Scenario.Promised), isVoid)
 		if c.Scenario.Expect[property] != "" {
-			c.Scenario.Expect = c.Scenario.Expect.Without(property)
 			c.Unpromised = append(c.Unpromised, property)
 		}
+		c.ignore(property)
 	}
 }
 
@@ -30,6 +28,8 @@ func (s Space) expectUnder(c *Case, plan scenarios.Plan) {
 func (c *Case) forgetPlan() {
 	for _, property := range c.Unpromised {
 		c.Scenario.Expect = c.Scenario.Expect.With(scenarios.Expect{property: verdict.Holds})
+		isRestored := func(p verdict.Property) bool { return p == property }
+		c.Scenario.Ignore = slices.DeleteFunc(slices.Clone(c.Scenario.Ignore), isRestored)
 	}
 	c.Unpromised = nil
 }

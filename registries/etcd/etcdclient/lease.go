@@ -30,7 +30,7 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	case !errors.Is(err, registries.ErrNotRegistered):
 		return false, fmt.Errorf("renew the lease: %w", err)
 	}
-	granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
+	granted, err := c.grantLease(ctx, at)
 	if err != nil {
 		return false, fmt.Errorf("%w: grant a lease: %w", registries.ErrNotDone, denied(err))
 	}
@@ -43,6 +43,20 @@ func (c *client) prepareLease(ctx context.Context, at *clientv3.Client, key stri
 	delete(c.earlier, key)
 	c.leases[key], c.granted = granted.ID, time.Duration(granted.TTL)*time.Second
 	return false, nil
+}
+
+// grantLease asks for a lease. If ctx is canceled, it waits a moment longer for the answer, since a lease whose number
+// is unknown cannot be revoked.
+func (c *client) grantLease(ctx context.Context, at *clientv3.Client) (*clientv3.LeaseGrantResponse, error) {
+	patient, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, cancel) })()
+	if deadline, isSet := ctx.Deadline(); isSet {
+		var release context.CancelFunc
+		patient, release = context.WithDeadline(patient, deadline)
+		defer release()
+	}
+	return at.Grant(patient, int64(c.options.Lease/time.Second))
 }
 
 // GrantedLease returns the length of the last lease. etcd raises a lease that is short for its election timeout.
@@ -113,7 +127,7 @@ func (c *client) replaceLease(ctx context.Context, at *clientv3.Client, key stri
 	if unsure {
 		return
 	}
-	granted, err := at.Grant(ctx, int64(c.options.Lease/time.Second))
+	granted, err := c.grantLease(ctx, at)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if err == nil {

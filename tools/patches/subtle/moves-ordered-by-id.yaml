@@ -1,5 +1,5 @@
 seed: 1
-load: {protocol: grpc, ephemeral_clients: 12, roll_calls: [], variety: {providers: 6}}
+load: {protocol: grpc, ephemeral_clients: 12, steady_calls: {interval: 0s}, variety: {providers: 6}}
 # By default, the copies of a dead node's connections are excused for three minutes.
 tolerances: []
 plan:

@@ -3,8 +3,7 @@ load:
   ephemeral_clients: 4
   persistent_clients: 4
   read_share: 1
-  roll_calls: []
-  lulls: []
+  steady_calls: {interval: 0s}
   stop: 95s
 lasts: 100s
 expect: {available: holds}

@@ -5,7 +5,7 @@ load:
   ephemeral_clients: 2
   operations_per_second: 3
   silences: [{client: e1, from: 20s}]
-  roll_calls: []
+  steady_calls: {interval: 0s}
   scripted:
     - name: first
       protocol: grpc

@@ -29,6 +29,7 @@ var neverWritten = map[string]string{
 	"zone_objectives":             "a missed objective is no alarm",
 	"plan.fault.gap":              "it only abbreviates steps",
 	"plan.fault.turn":             "muster writes it",
+	"load.steady_calls.from":      "a later start only hides failures",
 	"load.zones":                  "it only moves clients between the zones",
 	"ignore":                      "the undamaged node must pass every check",
 	"load.variety.basic":          "muster sets it for other registries",
@@ -75,7 +76,7 @@ func TestFilesAreValid(t *testing.T) {
 }
 
 func TestFilesHoldEveryShapeOfPartialPartition(t *testing.T) {
-	const held = 43 * time.Second // the bound and a roll call
+	const held = 43 * time.Second // the bound, and each kind of steady call
 	seen := map[string]bool{}
 	for number := range 30_000 {
 		d := draw(1, number)

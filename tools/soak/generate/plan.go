@@ -105,7 +105,7 @@ func (d *draft) drawPlan() {
 }
 
 // drawPartialPartition gives some files a partial partition as their only fault, and reports whether it did. The fault
-// lasts for its bound and a roll call, which those of drawPlan seldom do. It has dice of its own.
+// lasts for its bound and an expiry, which those of drawPlan seldom do. It has dice of its own.
 func (d *draft) drawPartialPartition(own dice) bool {
 	if !own.chance(0.08) {
 		return false

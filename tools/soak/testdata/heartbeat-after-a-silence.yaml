@@ -5,7 +5,7 @@ load:
   protocol: grpc
   ephemeral_clients: 3
   heartbeat_interval: 10s
-  roll_calls: []
+  steady_calls: {interval: 0s}
   leaving: 0
   silences:
     - {client: 1, from: 15s, for: 40s}

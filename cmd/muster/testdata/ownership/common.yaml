@@ -13,6 +13,6 @@ load:
   stop: 11s
   timeout: 10s
   operations_per_second: 20
-  roll_calls: [{from: 1s, wait: 1s, push: true, expiry: true}]
+  steady_calls: {interval: 1s, roaming_interval: 1s, hold: 1s, subscribers: true, deaths: true}
   silences: [{client: 1, from: 5s}]
   variety: {scopes: true, canary_at: 1s}

@@ -17,7 +17,7 @@ load:
   heartbeat_interval: 1s
   timeout: 10s
   operations_per_second: 20
-  roll_calls: [{from: 1s, wait: 1s, push: true, expiry: true}]
+  steady_calls: {interval: 1s, roaming_interval: 1s, hold: 1s, subscribers: true, deaths: true}
   silences: [{client: 1, from: 5s}]
   variety: {scopes: true, canary_at: 1s, probe: none, grpc_share: 0.5, newest_api: 3, full_heartbeats: true}
   scripted:

@@ -99,7 +99,8 @@ func (c *cleaner) sweepAsAdministrator(ctx context.Context, node int) (found, fa
 func (c *cleaner) services() []model.Service {
 	load := c.job.Load
 	names := naming.Services{Load: load, Seed: c.job.Seed}
-	services := slices.Concat(names.WithScripted(names.Ephemeral(), true), names.WithScripted(names.Persistent(), false))
+	services := slices.Concat(names.WithScripted(names.Ephemeral(), true),
+		names.WithScripted(names.Persistent(), false))
 	if load.Migrated().SteadyCalls.Interval > 0 {
 		services = append(services, names.Named(model.SteadyEphemeral), names.Named(model.SteadySecond),
 			names.Named(model.SteadyPersistent), names.Named(model.SteadyEphemeralWrites))

@@ -91,9 +91,6 @@ type ephemeralClient struct {
 	// connection's redos, in Unix nanoseconds.
 	comes  time.Time
 	redone atomic.Int64
-	// redoDue is when its connection must have tried to register again, in Unix nanoseconds, or 0. Only the first of
-	// all has it.
-	redoDue atomic.Int64
 
 	// The times of the next actions. Zero means never.
 	aliveAt, operateAt, stopAt, silentAt, absentAt time.Time
@@ -371,7 +368,7 @@ var errNoRedo = errors.New("the connection works, but has not tried to register 
 // client without any calls would look dead.
 func (c *ephemeralClient) awaitRedo() {
 	const severalRounds = 10 * time.Second
-	now, due := time.Now(), &c.all[0].redoDue
+	now, due := time.Now(), &c.RedoDue
 	c.aliveAt = now.Add(worker.RetryDelay)
 	switch node, served := c.GRPC.Server(); {
 	case !served:
@@ -528,7 +525,6 @@ func (c *ephemeralClient) recordRedo(redo connected.Redo) func(client.Answer) {
 	complete := c.InvokeRedo(redo)
 	one := c.all[redo.Instances[0].Port-instancePort]
 	return func(answer client.Answer) {
-		c.all[0].redoDue.Store(0)
 		if answer.Outcome == model.Unknown && !redo.Deregister {
 			one.redone.Store(time.Now().Add(settling).UnixNano())
 		}

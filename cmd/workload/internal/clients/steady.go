@@ -40,8 +40,8 @@ type lane struct {
 	*worker.Worker
 	pacer *pacer
 	// number counts the pacer's lanes from 1.
-	number int
-	isBusy bool
+	number              int
+	isBusy, isConnected bool
 	// provider holds the lane's ephemeral instance. It may be nil.
 	provider *ephemeralClient
 	// usedAt is when its last task ended. It is zero before the first.
@@ -94,12 +94,13 @@ func (r *roster) joinPulses(node int, roams bool) {
 			kind, write = "ephemeral", writeEphemeral
 		}
 		add(kind+"-writer", write)
-		for _, mode := range r.Load.ReadModesOf(ephemeral) {
+		// A load may repeat a mode to give it more weight.
+		for _, mode := range slices.Compact(slices.Sorted(slices.Values(r.Load.ReadModesOf(ephemeral)))) {
 			isPolled := mode == model.ReadLocal && r.Load.ObserveInterval > 0 && r.Load.Protocol != model.GRPC
 			if isPolled && !roams {
 				continue
 			}
-			// A lane changes its session, so it may see an older list than before. That of an empty service is the same.
+			// A lane changes its session, so it may see an older list than before. An empty one never changes.
 			query := model.Record{
 				Call: model.Query, Service: names.Named(model.SteadyEmpty), Ephemeral: ephemeral, Read: mode,
 			}
@@ -177,10 +178,8 @@ func (p *pacer) take() (*lane, error) {
 	l := p.lanes[at]
 	l.isBusy = true
 	l.Preferred = p.node
-	// After a failure, a lane that stays must not wait for its connection's backoff. That would hide the recovery.
-	isBackingOff := l.IsFailing() && !p.roams
 	mayHaveLostLease := l.Driven != nil && time.Since(l.usedAt) > p.roster.Load.BeatInterval
-	if l.usedAt.IsZero() || isBackingOff || mayHaveLostLease {
+	if !l.isConnected || mayHaveLostLease {
 		return l, l.reconnect()
 	}
 	return l, nil
@@ -203,6 +202,9 @@ func (p *pacer) newWorker(number int) (*worker.Worker, error) {
 
 // release frees a lane whose task has begun at a node. The first lane that leaves that node takes the others along.
 func (p *pacer) release(l *lane, began int) {
+	if l.IsFailing() && !p.roams { // its connection would wait for a backoff, which would hide the recovery
+		l.disconnect()
+	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	l.isBusy = false
@@ -219,16 +221,22 @@ func (p *pacer) Close() {
 }
 
 // reconnect gives the lane a new connection or session.
-func (l *lane) reconnect() error {
-	l.provider = nil
-	if l.Driven != nil && l.usedAt.IsZero() {
-		return nil
+func (l *lane) reconnect() (err error) {
+	switch isNew := l.usedAt.IsZero(); {
+	case l.Driven == nil:
+		err = l.Connect(cmp.Or(l.pacer.roster.Load.Namespace, model.DefaultNamespace), l.InvokeRedo)
+	case !isNew:
+		l.disconnect()
+		err = l.Redrive()
 	}
+	l.isConnected = true
+	return err
+}
+
+func (l *lane) disconnect() {
 	l.Disconnect()
-	if l.Driven != nil {
-		return l.Redrive()
-	}
-	return l.Connect(cmp.Or(l.pacer.roster.Load.Namespace, model.DefaultNamespace), l.InvokeRedo)
+	l.provider = nil
+	l.isConnected = false
 }
 
 // attempt makes a call once, and returns its outcome.
@@ -267,6 +275,7 @@ func (l *lane) provide(ip string, port int, services ...model.Service) {
 		all[i].renew()
 	}
 	l.provider = all[0]
+	l.RedoDue.Store(0)
 }
 
 // writeEphemeral registers the lane's instance with new values, and sends a heartbeat if one is due.

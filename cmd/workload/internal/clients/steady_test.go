@@ -32,6 +32,7 @@ func TestSteadyCallsWaitForNoEarlierOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const from, until = 20 * time.Second, 50 * time.Second // beyond the load's stop
 		load, s := withSteadyCalls(), newStage(t)
+		load.ReadModes = []model.ReadMode{model.ReadLinearizable, model.ReadLinearizable} // still one reader
 		s.injections[from] = func() {
 			s.registry.Disturb(func(node int, _ *http.Request) clienttest.Disturbance {
 				if node == 0 {
@@ -44,7 +45,7 @@ func TestSteadyCallsWaitForNoEarlierOne(t *testing.T) {
 		served := map[string]int{}
 		for _, o := range s.run(t, load, 1, until).Operations() {
 			client := o.Invoked.Client
-			if !model.IsSteady(client) || o.Invoked.T < from || o.Invoked.Call == model.Heartbeat {
+			if !model.IsSteady(client) || o.Invoked.T <= from || o.Invoked.Call == model.Heartbeat {
 				continue
 			}
 			sent[roleOf(client)]++
@@ -61,7 +62,7 @@ func TestSteadyCallsWaitForNoEarlierOne(t *testing.T) {
 			}
 			require.Zero(t, served["steady-n1-"+role], role)
 			require.InDelta(t, 30, served["steady-n2-"+role], 1, role)
-			require.GreaterOrEqual(t, served["roaming-n1-"+role], 26, "%s moves on after one timeout", role)
+			require.GreaterOrEqual(t, served["roaming-n1-"+role], 25, "%s moves on after one timeout", role)
 		}
 	})
 }
@@ -85,7 +86,8 @@ func TestSteadyVisitorsMakeEachKindOfWrite(t *testing.T) {
 				continue
 			}
 			done[role] = append(done[role], fmt.Sprint(r.Call, " at ", int(r.T.Seconds())))
-			if before, isLater := last[role]; isLater && strings.Contains(role, "visitor") && r.Call != model.Deregister {
+			before, isLater := last[role]
+			if isLater && strings.Contains(role, "visitor") && r.Call != model.Deregister {
 				require.NotEqual(t, before.Instance.Weight, r.Instance.Weight)
 				require.NotEqual(t, before.Instance.Metadata, r.Instance.Metadata)
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"muster/cmd/workload/internal/naming"
@@ -52,6 +53,11 @@ func (r *roster) joinVisitors(node int, ephemeral, persistent []model.Service) {
 	if calls.Deaths {
 		add("mortal", calls.Hold/2, func(ctx context.Context, l *lane, turn int) { l.die(ctx, ephemeral, turn) })
 	}
+	if calls.Subscribers && r.Load.Protocol != model.GRPC {
+		const once = 365 * 24 * time.Hour
+		stay := func(ctx context.Context, l *lane, _ int) { l.reside(ctx, ephemeral) }
+		r.joinPacer(&pacer{name: "resident", home: node, interval: once, task: stay})
+	}
 	if calls.Subscribers {
 		r.join(name+"-subscriber", node, func(w *worker.Worker) (actor, error) {
 			load := r.Load
@@ -60,6 +66,26 @@ func (r *roster) joinVisitors(node int, ephemeral, persistent []model.Service) {
 				{Service: ephemeral[0], ephemeral: true}, {Service: ephemeral[1], ephemeral: true},
 			}}, nil
 		})
+	}
+}
+
+// reside keeps an instance alive in each service. A subscriber that polls an empty list backs off, and could then not
+// be judged for up to a minute.
+func (l *lane) reside(ctx context.Context, services []model.Service) {
+	if l.Driven != nil || l.UsesGRPC() {
+		return
+	}
+	l.provide(naming.Visitors.Address(l.Preferred+1), instancePort+visitorPorts, services...)
+	all := l.provider.all
+	for _, e := range all {
+		e.register(ctx)
+	}
+	for {
+		next := slices.MinFunc(all, func(a, b *ephemeralClient) int { return a.aliveAt.Compare(b.aliveAt) })
+		if !l.Until(ctx, next.aliveAt) {
+			return
+		}
+		next.stayAlive(ctx)
 	}
 }
 
@@ -200,8 +226,7 @@ func (l *lane) die(ctx context.Context, services []model.Service, turn int) {
 	l.provider.silences = []model.Silence{{}}
 	l.provider.fallSilent(silent)
 	if ctx.Err() == nil {
-		l.Close()
-		l.provider = nil
+		l.disconnect()
 		<-ctx.Done()
 	}
 }

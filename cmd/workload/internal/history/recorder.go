@@ -26,6 +26,8 @@ type Recorder struct {
 	// numbers in the history increase.
 	operations atomic.Int64
 	numbering  sync.Mutex
+	// RedoDue is when the client's connection must have tried to register again, in Unix nanoseconds, or 0.
+	RedoDue atomic.Int64
 }
 
 // NextNumber returns the number of the next operation.
@@ -68,7 +70,10 @@ func (r *Recorder) InvokeRedo(redo connected.Redo) func(client.Answer) {
 		operation.Call = model.Deregister
 	}
 	complete := r.Invoke(redo.Server, operation)
-	return func(answer client.Answer) { complete(model.Record{}, answer) }
+	return func(answer client.Answer) {
+		r.RedoDue.Store(0)
+		complete(model.Record{}, answer)
+	}
 }
 
 // Event records an event of the client. It sets the record's Client and Phase.

@@ -116,8 +116,6 @@ func steps(d system.Description, s scenarios.Scenario) []step {
 		{denied != "", withoutPersistent, reasons{"": denied}},
 		{d.Server.Is(system.AnyRegistry), ToContract, contractReasons(d)},
 		{!d.Can.StartNodes, toTarget, targetReasons()},
-		{isLive, withoutDefaultProbes, reasons{"": "real nodes may run without health checks"}},
-		{!d.Can.ServeAsOwnNode, withoutDefaultProbes, reasons{"": "only the scenarios about probes require them"}},
 		{needsHarshSettings(d, s), harshen, nil},
 	}, func(s step) bool { return !s.needed })
 }

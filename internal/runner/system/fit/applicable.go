@@ -73,7 +73,7 @@ func onlyOurs(d system.Description, scenario scenarios.Scenario) string {
 		return "its clients use Nacos's gRPC protocol"
 	case load.Servers > 0:
 		return "it needs the registry to probe its instances"
-	case len(load.Scripted) > 0 && !d.Can.SpeakNacos:
+	case len(load.Scripted) > 0 && !d.Can.SpeakNacos && !hasOnlySteadyScripts(scenario):
 		return "its scripts use Nacos's API"
 	case slices.ContainsFunc(load.Scripted, registersPersistent) && !d.Design.Persistent:
 		return "its scripts register persistent instances, and " + d.Server.Name + " promises no persistence"

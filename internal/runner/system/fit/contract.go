@@ -33,6 +33,7 @@ func ToContract(d system.Description, scenario scenarios.Scenario) (scenarios.Sc
 	if shortensLog(scenario) {
 		scenario = withShortLog(d, scenario)
 	}
+	scenario = withoutSteadyScripts(d, scenario)
 	if scenario.IsDefault(fieldStartWithin) { // the registry's time to start has no room for it
 		scenario.Cluster.StartWithin = 0
 	}

@@ -1,6 +1,7 @@
 package fit_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -57,8 +58,16 @@ func TestScriptsAndOperationsFitEveryRegistryWithNacossAPI(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, fitted.Validate())
 		require.Equal(t, s.Load.Scripted, fitted.Load.Scripted)
-		_, err = fit.ToContract(system.Registry(slowRegistry(), ""), s)
-		require.ErrorContains(t, err, "cannot run on slow")
+		fitted, err = fit.ToContract(system.Registry(slowRegistry(), ""), s)
+		if slices.Contains([]string{"prompt-restart", "first-answers", "cut-from-the-start", "spares-cut-off",
+			"torn-batches", "defect-for-a-while"}, s.Name) {
+			require.NoError(t, err)
+			require.NoError(t, fitted.Validate())
+			require.Empty(t, fitted.Load.Scripted)
+			require.Positive(t, fitted.Load.Variety.Providers)
+		} else {
+			require.ErrorContains(t, err, "cannot run on slow", s.Name)
+		}
 
 		speaksNacos := slowRegistry()
 		speaksNacos.facts.Own, speaksNacos.facts.Promises.Persistent = false, true

@@ -46,7 +46,8 @@ func TestFitJudgesWhatIsPromised(t *testing.T) {
 			require.NotContains(t, fitted.Expect, property, c.registry)
 		}
 		calls, bounds := fitted.Load.SteadyCalls, fitted.Bounds.OrDefaults()
-		require.Greater(t, fitted.Plan[1].At, fitted.Plan[0].At+fitted.Plan[0].Within+bounds.Detect+3*calls.Hold, c.registry)
+		require.Greater(t, fitted.Plan[1].At, fitted.Plan[0].At+fitted.Plan[0].Within+bounds.Detect+3*calls.Hold,
+			c.registry)
 		require.Greater(t, fitted.Lasts, fitted.Plan[1].At+bounds.Converge+3*calls.Hold, c.registry)
 		require.Equal(t, c.registry != "eureka-preserving", calls.Deaths, c.registry)
 		require.Zero(t, calls.Lease, c.registry)

@@ -215,10 +215,10 @@ func ToSettings(d system.Description, scenario *scenarios.Scenario, lengthen fun
 		}
 		bounds := Bounds(s, effect, history.Bounds{})
 		more := bounds.OrDefaults().Converge - scenario.Bounds.OrDefaults().Converge
-		scenario.Bounds = bounds
-		if more <= 0 {
+		if bounds == scenario.Bounds {
 			return nil
 		}
-		lengthen(more)
+		scenario.Bounds = bounds
+		lengthen(max(more, 0))
 	}
 }

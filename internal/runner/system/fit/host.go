@@ -44,7 +44,7 @@ func OnHost(d system.Description, scenario scenarios.Scenario, host Host) error 
 	if !RunsOnHost(d) {
 		return nil
 	}
-	scenario, _ = withoutDefaultProbes(d, scenario) // it cannot fail
+	scenario = scenario.Scheduled(SystemOf(d, scenario)) // by default, real nodes get no servers to probe
 	refuse := func(format string, arguments ...any) error {
 		return &NotApplicableError{scenario.Name, "real processes", fmt.Sprintf(format, arguments...)}
 	}

@@ -37,15 +37,6 @@ func forRealProcesses(_ system.Description, s scenarios.Scenario) (scenarios.Sce
 	return s, nil
 }
 
-// withoutDefaultProbes removes the servers that muster has added to the steady calls, and the verdict on them.
-func withoutDefaultProbes(d system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {
-	if s.IsDefault("expect") && s.Load.Servers == 0 {
-		s.Expect = s.Expect.Without(verdict.Probed)
-		s = s.Scheduled(SystemOf(d, s))
-	}
-	return s, nil
-}
-
 // withoutPersistent removes the clients of persistent instances, and the catalog's expectations that need them. The
 // expectations that a scenario file names stay, and their verdicts are undecided.
 func withoutPersistent(_ system.Description, s scenarios.Scenario) (scenarios.Scenario, error) {

@@ -9,7 +9,6 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner/system"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -29,12 +28,10 @@ func TestOnlySimulatedNodesAreProbedByDefault(t *testing.T) {
 		{"imitation", imitation, false},
 		{"registry", realNacos(), false},
 	} {
-		fitted, omitted, err := Adapt(c.system, calm)
+		fitted, _, err := Adapt(c.system, calm)
 		require.NoError(t, err, c.name)
 		assert.Equal(t, c.isProbed, fitted.Load.SteadyCalls.Servers, c.name)
-		assert.Equal(t, c.isProbed, judges(fitted, verdict.Probed), c.name)
-		isNamed := slices.ContainsFunc(omitted, func(o run.Omission) bool { return o.What == string(verdict.Probed) })
-		assert.Equal(t, !c.isProbed, isNamed, c.name)
+		assert.Equal(t, c.isProbed, slices.Contains(fitted.Promised, verdict.Probed), c.name)
 		assert.Positive(t, fitted.Load.SteadyCalls.Interval, c.name)
 	}
 }

@@ -42,15 +42,9 @@ func SnapshotAdvice(d system.Description) string {
 // withShortLog replaces the arguments of a scenario that shortens the log by the registry's own settings.
 //
 // Its scripts delete something while a node is cut off. For a registry without Nacos's API, providers do that instead.
-// They make many changes, and none after the heal, which would hide what the node has missed.
 func withShortLog(d system.Description, s scenarios.Scenario) scenarios.Scenario {
 	if needsSnapshots(s) && !d.Can.SpeakNacos {
-		s.Load.Scripted = nil
-		v := &s.Load.Variety
-		v.Providers = 6
-		v.Pace = time.Second / 4
-		v.QuietFrom = s.Plan[len(s.Plan)-1].At - time.Second
-		v.QuietFor = s.Bounds.OrDefaults().Converge + 2*s.Bounds.OrDefaults().Sync
+		s = withQuietProviders(s, s.Plan[len(s.Plan)-1].At-time.Second)
 	}
 	if d.Can.StartNodes {
 		s.Cluster.Arguments = nil

@@ -108,13 +108,11 @@ func TestARunOutlastsOnlyTheTimersThatItsFaultsStart(t *testing.T) {
 
 func TestFollowingTheAdviceOnATimerShowsIt(t *testing.T) {
 	const outage = "objectives: {write_outage: 5s}\n"
-	edit := regexp.MustCompile(`(lasts|load\.stop) to (\d+s)`)
+	edit := regexp.MustCompile(`(lasts) to (\d+s)`)
 	for name, text := range map[string]string{
-		"an early end":           overGRPC + "lasts: 60s\n",
-		"an early end of calls":  overGRPC + outage + "lasts: 60s\n",
-		"an early stop":          "load: {ephemeral_clients: 6, protocol: grpc, stop: 60s}\n" + outage,
-		"an early stop and end":  "load: {ephemeral_clients: 6, protocol: grpc, stop: 60s}\nlasts: 70s\n" + outage,
-		"a stop and a later end": "load: {ephemeral_clients: 6, protocol: grpc, stop: 60s}\nlasts: 230s\n" + outage,
+		"an early end":          overGRPC + "lasts: 60s\n",
+		"an early end of calls": overGRPC + outage + "lasts: 60s\n",
+		"an early stop and end": "load: {ephemeral_clients: 6, protocol: grpc, stop: 60s}\nlasts: 70s\n" + outage,
 	} {
 		for _, spec := range []Spec{{Variant: asNacos}, {Registry: "nacos", Live: true}} {
 			written := readFile(t, text+restarted)

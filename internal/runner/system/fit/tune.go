@@ -203,7 +203,9 @@ func (t *tuner) moveBounds() error {
 		grant(&t.scenario, verdict.ColdStart, verdict.Available)
 	}
 	t.scenario.Bounds = Bounds(t.scenario, effect, t.written)
-	t.scenario = t.scenario.Scheduled(SystemOf(t.d, t.scenario))
+	on := SystemOf(t.d, t.scenario)
+	on.IsTuned = true
+	t.scenario = t.scenario.Scheduled(on)
 	return nil
 }
 

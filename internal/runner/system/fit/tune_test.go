@@ -240,10 +240,12 @@ func TestTheCatalogGetsTimeForALongerLease(t *testing.T) {
 		if len(scenario.Load.Silences) == 0 || scenario.Load.Protocol != "" || scenario.Load.Variety.Leases {
 			continue
 		}
+		usual, _, err := fit.Adapt(describe(t, Spec{}), scenario)
+		require.NoError(t, err)
 		scenario.Load.Lease = 90 * time.Second
 		fitted, _, err := fit.Adapt(describe(t, Spec{}), scenario)
 		require.NoError(t, err)
-		assert.Equal(t, scenario.Lasts+time.Minute, fitted.Lasts, scenario.Name)
+		assert.Equal(t, usual.Lasts+time.Minute, fitted.Lasts, scenario.Name)
 		return
 	}
 	t.Fatal("no scenario has a silence")
