@@ -152,7 +152,7 @@ func machineScenarios() []Scenario {
 			Source:  "Nacos before 2.1.1 synced to all peers from one queue, where each dead one cost a timeout.",
 			Cluster: Nodes(5),
 			Load: model.Load{
-				EphemeralClients: 48, EphemeralServices: 2, OperationsPerSecond: 12, Timeout: time.Second,
+				EphemeralClients: 16, EphemeralServices: 2, OperationsPerSecond: 4, Timeout: time.Second,
 				BeatInterval: 5 * time.Second, ObserveInterval: 500 * time.Millisecond, WarmUp: warmUp,
 			},
 			Plan: Plan{Around(injectFrom, injectWithin, Pause(Follower, Follower))},
