@@ -165,7 +165,7 @@ func everydayScenarios() []Scenario {
 			Source: "Healing a cut of 60 s removed 4 to 6 of 9 live instances from all nodes of a Nacos 2.5.1 " +
 				"cluster for up to 8.6 s: each side had expired the other's.",
 			Profiles: bothProfiles,
-			Load:     withManyProviders(defaultLoad()),
+			Load:     withManyInstances(defaultLoad()),
 			// Each side must notice the cut, and then wait for a whole lease.
 			Plan:      oneFault(Isolate(Follower), 85*time.Second, Heal()),
 			Expect:    expectKept,
@@ -288,9 +288,9 @@ func withManyWriters(load model.Load) model.Load {
 	return load
 }
 
-// withManyProviders returns the load with so many ephemeral clients that some call each node for an instance for which
+// withManyInstances returns the load with so many ephemeral clients that some call each node for an instance for which
 // another is responsible.
-func withManyProviders(load model.Load) model.Load {
+func withManyInstances(load model.Load) model.Load {
 	load.EphemeralClients = 12
 	return load
 }
