@@ -54,6 +54,12 @@ func inVirtualTime(t *testing.T, test func(t *testing.T, n *node)) {
 	})
 }
 
+// assign makes a node responsible for everything.
+func (n *node) assign(owner string) {
+	n.owner.Store(owner)
+	n.reassigned <- struct{}{}
+}
+
 func (n *node) register(t *testing.T, port int, metadata map[string]string) {
 	require.NoError(t, n.registry.RegisterEphemeral(orders,
 		registry.Published{IP: "10.1.0.1", Port: port, Cluster: "DEFAULT", Healthy: true, Enabled: true,
@@ -178,7 +184,7 @@ func TestHeartbeatsKeepAlive(t *testing.T) {
 func TestOnlyTheResponsibleNodeChecks(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		time.Sleep(2 * time.Minute)
 		require.Equal(t, "healthy", n.state(80))
 	})
@@ -196,10 +202,10 @@ func TestTakeoverStartsListening(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inVirtualTime(t, func(t *testing.T, n *node) {
-				n.owner.Store("10.0.0.2:8848")
+				n.assign("10.0.0.2:8848")
 				n.receiveCopy(t)
 				time.Sleep(c.told)
-				n.owner.Store(self)
+				n.assign(self)
 				time.Sleep(unhealthyAfter)
 				require.Equal(t, "healthy", n.state(80))
 				time.Sleep(2*liveness.CheckInterval + time.Second)
@@ -211,14 +217,26 @@ func TestTakeoverStartsListening(t *testing.T) {
 	}
 }
 
+// A peer takes a registration that it cannot forward. That is no takeover, which would begin at the next check.
+func TestSilenceOfAClientThatAPeerHasRegisteredCountsFromTheCheckBefore(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, n *node) {
+		time.Sleep(3*liveness.CheckInterval + time.Second)
+		n.receiveCopy(t)
+		time.Sleep(unhealthyAfter)
+		require.Equal(t, "healthy", n.state(80))
+		time.Sleep(liveness.CheckInterval)
+		require.Equal(t, "unhealthy", n.state(80))
+	})
+}
+
 // The former owner may have heard one more heartbeat than it reported.
 func TestTakeoverRemovesNobodyEarly(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		time.Sleep(3 * time.Second)
 		n.receiveCopy(t)
 		time.Sleep(liveness.CheckInterval)
-		n.owner.Store(self)
+		n.assign(self)
 		time.Sleep(removedAfter)
 		require.Equal(t, "unhealthy", n.state(80))
 	})
@@ -228,9 +246,9 @@ func TestTakeoverRemovesNobodyEarly(t *testing.T) {
 func TestHeartbeatsAfterATakeover(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		time.Sleep(time.Minute)
-		n.owner.Store(self)
+		n.assign(self)
 		for range 12 {
 			time.Sleep(unhealthyAfter - time.Second)
 			require.Equal(t, "healthy", n.state(80))
@@ -242,10 +260,10 @@ func TestHeartbeatsAfterATakeover(t *testing.T) {
 // The former owner may have heard newer heartbeats of the client's other instances.
 func TestARequestForOneServiceDoesNotEndTheTakeoverOfAnother(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		n.receiveCopy(t)
 		time.Sleep(11 * time.Second)
-		n.owner.Store(self)
+		n.assign(self)
 		stock := orders
 		stock.Name = "stock"
 		require.NoError(t,
@@ -263,9 +281,9 @@ func TestResponsibleAgainStartsListening(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, n *node) {
 		n.register(t, 80, nil)
 		time.Sleep(2 * liveness.CheckInterval)
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		time.Sleep(time.Minute)
-		n.owner.Store(self)
+		n.assign(self)
 		time.Sleep(unhealthyAfter)
 		require.Equal(t, "healthy", n.state(80))
 		time.Sleep(2*liveness.CheckInterval + time.Second)
@@ -451,11 +469,11 @@ func TestWallClockCountsAPause(t *testing.T) {
 func TestTakeOverLastBeats(t *testing.T) {
 	enable(t, defect.Name(imitation.TakeOverLastBeats))
 	inVirtualTime(t, func(t *testing.T, n *node) {
-		n.owner.Store("10.0.0.2:8848")
+		n.assign("10.0.0.2:8848")
 		n.receiveCopy(t)
 		time.Sleep(31 * time.Second)
 		require.Equal(t, "healthy", n.state(80))
-		n.owner.Store(self)
+		n.assign(self)
 		time.Sleep(liveness.CheckInterval)
 		require.Equal(t, "gone", n.state(80), "though it may have beaten all the time")
 	})
@@ -482,8 +500,7 @@ func TestATakeoverBetweenTwoChecksRestartsTheWait(t *testing.T) {
 		n.register(t, 80, nil)
 		time.Sleep(10 * time.Second)
 		for _, owner := range []string{"10.0.0.2:8848", self} {
-			n.owner.Store(owner)
-			n.reassigned <- struct{}{}
+			n.assign(owner)
 			time.Sleep(time.Second)
 		}
 		time.Sleep(unhealthyAfter - time.Second)

@@ -34,3 +34,22 @@ func TestAPeerThatDoesNotAnswerDelaysAnExpiryByOneCheck(t *testing.T) {
 		require.Empty(t, state.Publishers(orders))
 	})
 }
+
+func TestWaitingForThePeersDoesNotDelayTheNextCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		state := registry.New(registry.Options{Self: self, Owner: func(string) string { return self }})
+		checks := liveness.New(liveness.Options{
+			Registry: state, Log: slog.New(slog.DiscardHandler),
+			ConfirmSilence: func([]string) bool {
+				time.Sleep(2 * time.Second)
+				return false
+			},
+		})
+		go checks.Run(t.Context())
+		require.NoError(t, state.RegisterEphemeral(orders, registry.Published{
+			IP: "10.1.0.1", Port: 80, Healthy: true, Metadata: map[string]string{registry.DeleteTimeoutKey: "3000"},
+		}))
+		time.Sleep(2*liveness.CheckInterval + 3*time.Second)
+		require.Empty(t, state.Publishers(orders))
+	})
+}

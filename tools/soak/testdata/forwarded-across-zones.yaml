@@ -27,7 +27,6 @@ load:
   failover_probe: 700ms
   warm_up: 2s
   stop: 31.3s
-  steady_calls: {deaths: false} # known/expiry-between-distant-zones.yaml has them
   servers: 4
   outages:
     - {server: 1, from: 5.6s}

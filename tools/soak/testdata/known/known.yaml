@@ -5,8 +5,3 @@
   properties: [no-ghost]
   after: [isolate]
   at_most: 20s
-- name: expiry-between-distant-zones
-  reason: With round trips of over a second between zones, a node can expire a dead instance a few seconds too late.
-  kind: late
-  properties: [no-ghost, expiry]
-  at_most: 20s
