@@ -75,18 +75,18 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 }
 
 // snapshotAudit restores a snapshot into an empty registry, and compares the two. It then restores an empty snapshot
-// there, which must leave nothing. That is expensive, so it waits until no command has come for two audits, and checks
-// each state once.
-type snapshotAudit struct{ commandCount, idleAudits int64 }
+// there, which must leave nothing. That is expensive, so it skips more audits the larger the state is, and checks each
+// state once.
+type snapshotAudit struct{ commandCount, skippedAudits int64 }
 
 func (a *snapshotAudit) audit(r *Registry) {
-	if commands := r.commandCount(); commands != a.commandCount {
-		a.commandCount = commands
-		a.idleAudits = 0
-	}
-	if a.idleAudits++; a.idleAudits != 3 || a.commandCount == 0 {
+	const minSkipped, bytesPerAudit = 2, 8 << 10
+	commands := r.commandCount()
+	if commands == a.commandCount || a.skippedAudits < minSkipped+r.snapshotBytes.Load()/bytesPerAudit {
+		a.skippedAudits++
 		return
 	}
+	*a = snapshotAudit{commandCount: commands}
 	restored := New(Options{Profile: r.options.Profile})
 	err := r.copyTo(restored)
 	if err == nil {

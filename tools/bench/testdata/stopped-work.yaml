@@ -7,7 +7,6 @@ load:
   servers: 3
   operations_per_second: 20
   stop: 10s
-  steady_calls: {interval: 0s} # the audit of snapshots waits for a pause in the writes
   scripted:
     - name: operator
       node: 1
