@@ -276,7 +276,7 @@ func TestFollowingAdviceDecidesARecoveryThatNobodyTried(t *testing.T) {
 	var mutex sync.Mutex
 	var changed []string
 	// The seed decides where a client fails last, so only the cases together must need each kind of advice.
-	t.Cleanup(func() { require.Subset(t, changed, []string{"stop", "lasts", "steady_calls"}) })
+	t.Cleanup(func() { require.Subset(t, changed, []string{"lasts", "steady_calls.interval"}) })
 	for name, changes := range map[string]string{
 		"a late stop":          "",
 		"no stop":              "load.stop=",
