@@ -75,7 +75,7 @@ func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
 	}
 	t, missed := reach.TimesOf(in), measure.MissedRateOf(in)
 	a := story.Adviser{
-		Property: v.Property, Run: in.Run, Plan: in.Plan, Load: load,
+		Property: v.Property, Run: in.Run, Plan: in.Plan, Load: load.Migrated(),
 		Bounds: storyBounds(in.Bounds), DefaultLinearize: history.DefaultBounds().Linearize,
 		Nodes: len(t.Nodes), End: t.End, LastStep: history.LastStep(in), Settled: t.SettledAt,
 		Recovers: reach.Recovers(in, v.Property), Obstacles: reach.Obstacles(in, v.Property),

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -150,6 +151,18 @@ func (s Scenario) Length(on System) time.Duration {
 		length = max(length, max(outage.From+outage.For, settled)+noticed+bounds.Sync+2*l.ObserveInterval)
 	}
 	return length + on.Margin
+}
+
+// tail returns how long a run would continue after its last step, with steady calls and without a length of its own.
+// Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers.
+func (s Scenario) tail() time.Duration {
+	l, on := &s.Load, System{Promises: checker.Properties}
+	s.open = open{writtenSteady: l.SteadyCalls, lasts: true}
+	l.EphemeralClients = max(l.EphemeralClients, 1)
+	l.ObserveInterval = cmp.Or(l.ObserveInterval, time.Second)
+	l.SteadyCalls = s.steadyCalls(on)
+	l.Stop = 0
+	return s.Length(on) - s.lastFault()
 }
 
 // patience returns how long a run must go on after its last step. Only its changes matter.

@@ -181,7 +181,7 @@ func (a Adviser) unmet(preconditions ...precondition) (all Advice) {
 var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseFaultRemains:    {faultsEnd},
 	verdict.CauseNoMajority:      {faultsEnd},
-	verdict.CauseLoadStopped:     {callsAfterRecovery},
+	verdict.CauseLoadStopped:     {hasSteadyCalls, lastsAsScheduled},
 	verdict.CauseTooManyOrders:   {searchable},
 	verdict.CauseFaultUnmet:      {hasOperations, callsMeetFaults},
 	verdict.CauseConditionMissed: {conditionsOccur},
@@ -197,30 +197,28 @@ var preconditions = map[verdict.Property][]precondition{
 		callsOften},
 	verdict.MonotonicReads: {hasPersistent, hasOperations, hasWrites, hasReads, callsOften},
 	verdict.Durable: {
-		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
+		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops,
 		callsOften,
 	},
-	verdict.Converged: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
-	verdict.NoLoss: {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
-		outlastsHeartbeats},
-	verdict.Kept: {hasEphemeral, hasHeartbeats, hasObservers, outlastsRenewals, observedOften},
-	verdict.Spread: {hasEphemeral, hasOperations, hasWrites, hasObservers, observedOften, faultsEnd, losesNode,
-		loadStops},
-	verdict.NoGhost:    {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, hasDepartures},
-	verdict.Expiry:     {hasEphemeral, hasObservers, faultsEnd, hasSilence, observedOften, outlastsExpiry},
+	verdict.Converged:  {hasEphemeral, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
+	verdict.NoLoss:     {hasEphemeral, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
+	verdict.Kept:       {hasEphemeral, hasHeartbeats, hasObservers, lastsAsScheduled, observedOften},
+	verdict.Spread:     {hasEphemeral, hasObservers, observedOften, faultsEnd, losesNode, hasSteadyCalls, lastsAsScheduled},
+	verdict.NoGhost:    {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, lastsAsScheduled, observedOften},
+	verdict.Expiry:     {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, hasDeaths, lastsAsScheduled, observedOften},
 	verdict.Probed:     {hasObservers, faultsEnd, hasOutage, observedOften},
-	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, outlastsRecovery, observedOften},
+	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, lastsAsScheduled, observedOften},
 	verdict.Scoped:     {hasObservers, hasOperations, hasWrites, observedOften},
-	verdict.Services:   {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
+	verdict.Services:   {hasOperators, hasObservers, faultsEnd, lastsAsScheduled, loadStops},
 	verdict.Listed:     {otherwiseRemove("add applications with a provider")},
 	verdict.Served:     {otherwiseRemove("add applications with a request")},
-	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
-	verdict.NoRepeat:   {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
-	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
-	verdict.Steady:     {faultsEnd, outlastsRecovery, hasObservers, observedOften},
+	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
+	verdict.NoRepeat:   {hasSubscribers, faultsEnd, lastsAsScheduled, loadStops},
+	verdict.Available:  {faultsEnd, lastsAsScheduled, hasObservers, observedOften},
+	verdict.Steady:     {faultsEnd, lastsAsScheduled, hasObservers, observedOften},
 	verdict.WellFormed: {hasObservers, observedOften, otherwiseRemove("use a node with Nacos's API")},
 	verdict.Answers:    {otherwiseRemove("let a script send requests that docs/reference/properties.md covers")},
-	verdict.OneLeader:  {outlastsElection, otherwiseRemove("use a node that logs its elections")},
+	verdict.OneLeader:  {lastsAsScheduled, otherwiseRemove("use a node that logs its elections")},
 	verdict.Released:   {otherwiseRemove("use muster simulate")},
 	verdict.Unblocked:  {otherwiseRemove("use muster simulate")},
 	verdict.Asserted:   {otherwiseRemove("use a node that has such assertions")},
@@ -253,7 +251,7 @@ func faultsEnd(a Adviser) (advice Advice) {
 		step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, s))
 		advice = advice.and(Advice{Edits: []Edit{step}})
 	}
-	return advice.and(a.lasts(at + a.Bounds.Converge + 2*a.Bounds.Sync))
+	return advice.and(lastsAsScheduled(a.after(advice.Edits)))
 }
 
 // targets returns the field "on" for a step of kind undo that ends the fault s. It is empty if that kind has no
@@ -283,21 +281,14 @@ func (a Adviser) afterPlan() time.Duration {
 	return (max(a.Load.WarmUp, a.LastStep) + a.Bounds.Sync).Round(time.Second)
 }
 
-// losesNode asks for a node that is down while a client registers at another. Only a scripted client is certain
-// to register then, and released registries have no scripted clients.
+// losesNode asks for a node that is down while a client registers at another.
 func losesNode(a Adviser) Advice {
 	if slices.ContainsFunc(a.Plan.Injections, func(s run.Injection) bool { return s.Kind.NeedsBoot() }) {
 		return Advice{}
 	}
-	at, nodes := max(a.afterPlan(), a.Settled), max(a.Nodes, 3)
-	edits := unless(a.Nodes == nodes, setTo("cluster.nodes", nodes)).Edits
-	edits = append(edits, addTo("plan", `{at: %s, fault: {kind: kill, on: ["node:%d"]}}`, wholeSeconds(at), nodes))
-	if a.Run.Registry() == "" {
-		edits = append(append(edits, a.withHeartbeats()...), addTo("load.scripted",
-			"{name: late, node: 1, service: late, ephemeral: true, number: %d, actions: [{at: %s, do: register}]}",
-			model.MaxClients, wholeSeconds(at+time.Second)))
-	}
-	return Advice{Edits: append(edits, a.lasts(at+a.quiet()).Edits...)}
+	nodes := max(a.Nodes, 3)
+	kill := addTo("plan", `{at: %s, fault: {kind: kill, on: ["node:%d"]}}`, wholeSeconds(a.afterPlan()), nodes)
+	return Advice{Edits: append(unless(a.Nodes == nodes, setTo("cluster.nodes", nodes)).Edits, kill)}
 }
 
 // lasts asks for a longer run, unless the run is long enough. All advice on the length comes from here, so none asks
@@ -306,29 +297,13 @@ func (a Adviser) lasts(enough time.Duration) Advice {
 	return unless(a.End >= enough, setTo("lasts", enough))
 }
 
-// outlastsRecovery asks for a run that continues after the cluster has recovered. It gives no advice if the cluster
-// never recovers, since no length would be enough.
-func outlastsRecovery(a Adviser) Advice {
+// lastsAsScheduled asks for the length that the schedule would give the run. It gives no advice if the cluster never
+// recovers, since no length would be enough.
+func lastsAsScheduled(a Adviser) Advice {
 	if !a.Recovers {
 		return Advice{}
 	}
-	return a.lasts(max(a.Settled, a.Load.WarmUp) + 2*a.Bounds.Sync)
-}
-
-// callsAfterRecovery asks for steady calls that continue after the recovery. Other clients stay with the node that last
-// served them, so they may never try again where they have failed, however long they call.
-func callsAfterRecovery(a Adviser) Advice {
-	registers := a.Load.Registers(true) || a.Load.Registers(false)
-	if !a.Recovers || !registers {
-		return Advice{}
-	}
-	calls := a.Load.Migrated().SteadyCalls
-	hold := max(calls.Hold, a.Bounds.Sync+a.Load.ObserveInterval)
-	end := max(a.calmFrom(), calls.From) + 3*hold
-	if calls.Interval > 0 {
-		return a.lasts(end)
-	}
-	return a.within(end, setTo("load.steady_calls.interval", time.Second))
+	return a.lasts(max(max(a.LastStep, a.Load.WarmUp)+a.Run.Tail, a.calmFrom()+2*a.Bounds.Sync))
 }
 
 // within asks for an edit that names a time, and for a run that lasts until end. A file is checked against its own
@@ -344,40 +319,3 @@ func (a Adviser) within(end time.Duration, edit Edit) Advice {
 	}
 	return Advice{Edits: append([]Edit{edit}, a.lasts(end).Edits...)}
 }
-
-func outlastsElection(a Adviser) Advice { return a.lasts(a.Bounds.Converge) }
-
-func outlastsHeartbeats(a Adviser) Advice {
-	return a.lasts(a.Load.WarmUp + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
-}
-
-// outlastsRenewals asks for a run in which a node can acknowledge heartbeats for Bounds.Converge after the last fault.
-func outlastsRenewals(a Adviser) Advice {
-	renewed := a.Load.WarmUp + a.Bounds.Converge
-	if a.Recovers {
-		renewed = max(renewed, a.Settled)
-	}
-	return a.lasts(renewed + 2*a.Load.BeatInterval + 2*a.Bounds.Sync)
-}
-
-// outlastsExpiry asks for a run in which the last silence leads to a removal.
-func outlastsExpiry(a Adviser) Advice {
-	from := a.Load.WarmUp
-	for _, s := range a.Load.Silences {
-		from = max(from, s.From)
-	}
-	for _, s := range a.Load.Scripted {
-		for _, d := range s.Actions {
-			if d.Do == model.ClientSilent {
-				from = max(from, d.At)
-			}
-		}
-	}
-	if a.Recovers {
-		from = max(from, a.Settled)
-	}
-	return a.lasts(from + a.expiry() + 2*a.Bounds.Sync)
-}
-
-// expiry returns how long after its last heartbeat an instance must be gone.
-func (a Adviser) expiry() time.Duration { return a.Bounds.RemovedAfter + a.Bounds.ExpirySlack }

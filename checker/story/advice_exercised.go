@@ -144,7 +144,7 @@ func hasTraffic(a Adviser) Advice {
 			rewrite: "shorten the faults of plan",
 		}
 	case kind == facts.Heartbeat && succeeded[kind] == 0:
-		return outlastsHeartbeats(a)
+		return lastsAsScheduled(a)
 	case kind == facts.Heartbeat || !a.paced() || a.Saturated: // a higher rate would not be reached
 		reached := max(1, min(succeeded[""], 10*succeeded[kind]))
 		if reached >= a.Bounds.MinOperations {

@@ -176,35 +176,15 @@ func hasOutage(a Adviser) Advice {
 	}, a.lasts(from+length+a.Bounds.ProbedUp+2*a.Bounds.Sync).Edits...)}
 }
 
-// hasSilence asks for a client that falls silent for long enough to expire, after all faults.
-func hasSilence(a Adviser) Advice {
-	long := func(s model.Silence) bool { return s.From > a.calmFrom() && (s.For == 0 || s.For > a.expiry()) }
-	if slices.ContainsFunc(a.Load.Silences, long) || a.scriptsCall(model.ClientSilent) {
-		return Advice{}
-	}
-	client := 1
-	for slices.ContainsFunc(a.Load.Silences, func(s model.Silence) bool { return s.Client == client }) {
-		client++
-	}
-	// The clients that leave are the last ones, and must not include this one.
-	clients := client + a.Load.Leaving
-	edits := unless(clients <= a.Load.EphemeralClients,
-		a.withClients("ephemeral", clients, a.Load.EphemeralServices)...).Edits
-	from := a.calmFrom() + a.Bounds.Sync
-	edits = append(edits, addTo("load.silences", "{client: %d, from: %s}", client, wholeSeconds(from)))
-	return Advice{Edits: append(edits, a.lasts(from+a.expiry()+2*a.Bounds.Sync).Edits...)}
+// hasSteadyCalls asks for calls at each node until the end. Other clients stay with the node that last served them, so
+// they may never try again where they have failed, however long they call.
+func hasSteadyCalls(a Adviser) Advice {
+	registers := a.Load.Registers(true) || a.Load.Registers(false)
+	return unless(a.Load.SteadyCalls.Interval > 0 || !registers, setTo("load.steady_calls.interval", time.Second))
 }
 
-// hasDepartures asks for an instance that is deregistered or expires, early enough to be seen gone.
-func hasDepartures(a Adviser) Advice {
-	switch {
-	case a.Load.Leaving > 0:
-		return a.stops()
-	case !hasSilence(a).exists():
-		return outlastsExpiry(a)
-	}
-	clients := unless(a.Load.EphemeralClients > 0, a.withClients("ephemeral", 1, a.Load.EphemeralServices)...)
-	return clients.and(Advice{Edits: []Edit{setTo("load.leaving", 1)}}).and(a.stops())
+func hasDeaths(a Adviser) Advice {
+	return unless(a.Load.SteadyCalls.Deaths, setTo("load.steady_calls.deaths", true))
 }
 
 // loadStops asks for a time without writes at the end of the run.
@@ -212,14 +192,7 @@ func loadStops(a Adviser) Advice {
 	if a.Load.Stop == 0 && a.Load.OperationsPerSecond == 0 && !a.Load.Variety.Shares() {
 		return Advice{}
 	}
-	return a.stops()
-}
-
-// quiet returns how long a run should continue after the last write.
-func (a Adviser) quiet() time.Duration { return 3 * a.Bounds.Sync }
-
-func (a Adviser) stops() Advice {
-	quiet := a.quiet()
+	quiet := 3 * a.Bounds.Sync
 	if a.Load.Stop > 0 {
 		return a.lasts(a.Load.Stop + quiet)
 	}

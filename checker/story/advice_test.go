@@ -31,24 +31,20 @@ func TestAdviceOnAnUntriedRecoveryNeverLowersATime(t *testing.T) {
 	const s = time.Second
 	restart := run.Plan{Injections: []run.Injection{{Kind: run.KindRestart, At: 36 * s}}}
 	for name, c := range map[string]struct {
-		stop, end time.Duration
-		calls     model.SteadyCalls
-		options   map[string]string
-		want      string
+		end, tail, interval time.Duration
+		want                string
 	}{
-		"no steady calls": {stop: 30 * s, end: 80 * s, want: "; to decide it, set load.steady_calls.interval to 1s"},
-		"an early end": {end: 50 * s, calls: model.SteadyCalls{Interval: s, Hold: 6 * s},
-			want: "; to decide it, set lasts to 69s"},
-		"late steady calls": {end: 80 * s, calls: model.SteadyCalls{Interval: s, Hold: 6 * s, From: 79 * s},
-			want: "; to decide it, set lasts to 97s"},
-		"a run that is longer than its file": {stop: 55 * s, end: 90 * s,
-			options: map[string]string{run.OptionAsNacos: "true"},
-			want:    "; to decide it, set load.steady_calls.interval to 1s and set lasts to 90s"},
+		"no steady calls": {end: 80 * s, tail: 33 * s, want: "; to decide it, set load.steady_calls.interval to 1s"},
+		"an early end":    {end: 50 * s, tail: 33 * s, interval: s, want: "; to decide it, set lasts to 69s"},
+		"both": {end: 50 * s, tail: 40 * s,
+			want: "; to decide it, set load.steady_calls.interval to 1s and set lasts to 76s"},
+		"a run without a recorded tail": {end: 50 * s, interval: s, want: "; to decide it, set lasts to 61s"},
 	} {
 		a := story.Adviser{
-			Property: verdict.Available, Cause: verdict.CauseLoadStopped, Run: run.Run{Options: c.options},
-			Plan:   restart,
-			Load:   model.Load{PersistentClients: 2, Stop: c.stop, SteadyCalls: c.calls, ObserveInterval: s},
+			Property: verdict.Available, Cause: verdict.CauseLoadStopped, Run: run.Run{Tail: c.tail}, Plan: restart,
+			Load: model.Load{
+				PersistentClients: 2, Stop: 30 * s, SteadyCalls: model.SteadyCalls{Interval: c.interval}, ObserveInterval: s,
+			},
 			Bounds: story.Bounds{Sync: 5 * s}, End: c.end, LastStep: 36 * s, Settled: 51 * s, Recovers: true,
 		}
 		assert.Equal(t, c.want, a.Advise().String(), name)

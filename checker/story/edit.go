@@ -60,7 +60,7 @@ func (a Adviser) after(edits []Edit) Adviser {
 		"load.persistent_clients": &l.PersistentClients, "load.persistent_services": &l.PersistentServices,
 		"load.operations_per_second": &l.OperationsPerSecond, "load.read_share": &l.ReadShare,
 		"load.heartbeat_interval": &l.BeatInterval, "load.observe_interval": &l.ObserveInterval,
-		"load.variety.providers": &l.Variety.Providers,
+		"load.variety.providers": &l.Variety.Providers, "load.steady_calls.interval": &l.SteadyCalls.Interval,
 	}
 	// The errors are ignored because setTo has formatted the values.
 	for _, e := range edits {

@@ -100,6 +100,9 @@ type Run struct {
 	Began time.Time `json:"began,omitzero"`
 	// Lasted is the run's length in true time.
 	Lasted time.Duration `json:"lasted_ns"`
+	// Tail is how long the schedule would continue the run after its last step, had the scenario left that open. It is
+	// 0 if that is not known.
+	Tail time.Duration `json:"tail_ns,omitempty"`
 	// Interrupted says why the run ended early, if it did. End has the same information for programs; read it with
 	// Ending.
 	Interrupted string    `json:"interrupted,omitempty"`
@@ -158,7 +161,7 @@ type Run struct {
 	Cost Cost `json:"cost,omitzero"`
 	// Host is how busy the host was during a live run. It is nil in simulated runs, and on systems without /proc.
 	Host *HostLoad `json:"host,omitempty"`
-	// Expect maps properties to their expected verdicts. Only these properties are judged.
+	// Expect maps properties to their expected verdicts.
 	Expect map[string]string `json:"expect"`
 	// Details is the scenario itself as JSON (load, plan, bounds), so that a folder can be judged again without the
 	// catalog.
