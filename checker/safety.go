@@ -46,7 +46,8 @@ func followsFromExpected(property verdict.Property, expected map[verdict.Propert
 	return slices.ContainsFunc(verdict.Promisable, func(other verdict.Property) bool {
 		outcome, isNamed := expected[other]
 		mayBreak := isNamed && (outcome == verdict.Violated || outcome == "")
-		return mayBreak && (isOfWrites(other) || !isOfWrites(property))
+		canReach := isOfWrites(other) || !isOfWrites(property)
+		return mayBreak && canReach
 	})
 }
 

@@ -96,8 +96,7 @@ func adviceOn(in history.Input, v verdict.Verdict) story.Advice {
 
 func storyBounds(b history.Bounds) story.Bounds {
 	return story.Bounds{
-		Converge: b.Converge, Sync: b.Sync, UnhealthyAfter: b.UnhealthyAfter, RemovedAfter: b.RemovedAfter,
-		ExpirySlack: b.ExpirySlack, ProbedDown: b.ProbedDown, ProbedUp: b.ProbedUp, Linearize: b.Linearize,
+		Converge: b.Converge, Sync: b.Sync, ProbedDown: b.ProbedDown, ProbedUp: b.ProbedUp, Linearize: b.Linearize,
 		MinOperations: b.MinOperations,
 	}
 }

@@ -238,7 +238,8 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 		l.Silences = s.deaths()
 	}
 	fill(&l.PersistentServices, given("persistent_services"), servicesFor(l.PersistentClients))
-	rate, observe := 10.0, time.Second
+	rate := 10.0
+	observe := time.Second
 	if s.HasObjectives() { // they need exact times
 		rate = 20
 		observe = time.Second / 2

@@ -69,7 +69,8 @@ func (s Scenario) decidable(on System) (properties []verdict.Property) {
 		ambiguous  = facts.AmbiguousScripts(l.Scripted)
 		serverDies = l.Servers > 1 && len(l.Outages) > 0
 		expires    = s.showsExpiry(s.settled(on))
-		departs    = l.Leaving > 0 && l.Stop > 0 || expires
+		leaves     = l.Leaving > 0 && l.Stop > 0
+		departs    = leaves || expires
 	)
 	for property, decides := range map[verdict.Property]bool{
 		verdict.Running:        true,

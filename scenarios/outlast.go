@@ -80,7 +80,8 @@ func (t startedTimer) String() string {
 // startedTimers returns those of a system's timers, and the lease, that the faults start. The latest comes first,
 // and stands for all that have its effect.
 func (s Scenario) startedTimers(on System) []startedTimer {
-	timers, restart := on.Timers, on.Boot
+	timers := on.Timers
+	restart := on.Boot
 	if s.Cluster.AsNacos {
 		restart = max(restart, facts.NacosRestart)
 	}

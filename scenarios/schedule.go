@@ -63,7 +63,9 @@ type derivedTimes struct {
 // its expectations. It replaces an earlier schedule. A length that is set grows by as much as the system needs longer
 // to recover than the earlier ones did.
 func (s Scenario) Scheduled(on System) Scenario {
-	l, unset, last := &s.Load, &s.open, &s.open.derived
+	l := &s.Load
+	unset := &s.open
+	last := &s.open.derived
 	unset.stop = unset.stop && l.Stop == last.stop
 	unset.lasts = unset.lasts && s.Lasts == last.lasts
 	unset.steady = unset.steady && l.SteadyCalls == last.steady
@@ -83,7 +85,8 @@ func (s Scenario) Scheduled(on System) Scenario {
 		s.Plan[len(s.Plan)-1].At = last.held
 	}
 	var slower time.Duration
-	keepsTimes := s.Applications.Any() || on.IsTuned && !s.IsBuiltIn()
+	isTunedFile := on.IsTuned && !s.IsBuiltIn()
+	keepsTimes := s.Applications.Any() || isTunedFile
 	if last.patience > 0 && !keepsTimes {
 		slower = max(s.patience(on)-last.patience, 0)
 	}
@@ -125,7 +128,9 @@ func (s Scenario) stop(on System) time.Duration {
 
 // Length returns how long a run must last, for the effects of its plan and its load to be judged.
 func (s Scenario) Length(on System) time.Duration {
-	l, o, bounds := s.Load, s.loosestObjectives(), s.Bounds.OrDefaults()
+	l := s.Load
+	o := s.loosestObjectives()
+	bounds := s.Bounds.OrDefaults()
 	if s.Applications.Any() { // the run waits for them
 		return max(s.lastEvent(), l.Stop) + time.Second
 	}
@@ -156,7 +161,8 @@ func (s Scenario) Length(on System) time.Duration {
 // tail returns how long a run would continue after its last step, with steady calls and without a length of its own.
 // Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers.
 func (s Scenario) tail() time.Duration {
-	l, on := &s.Load, System{Promises: checker.Properties}
+	l := &s.Load
+	on := System{Promises: checker.Properties}
 	s.open = open{writtenSteady: l.SteadyCalls, lasts: true}
 	l.EphemeralClients = max(l.EphemeralClients, 1)
 	l.ObserveInterval = cmp.Or(l.ObserveInterval, time.Second)

@@ -34,11 +34,15 @@ func (s Scenario) WithSteadyCalls(written model.SteadyCalls) Scenario {
 func (s Scenario) steadyCalls(on System) model.SteadyCalls {
 	const (
 		// At most this many nodes are called in a second, and a long run has at most these many turns and visits.
-		nodesAtFullPace     = 3
-		maxTurns, maxVisits = 20_000, 2000
+		nodesAtFullPace = 3
+		maxTurns        = 20_000
+		maxVisits       = 2000
 	)
-	l, calls, bounds := s.Load, s.open.writtenSteady, s.Bounds.OrDefaults()
-	if s.Applications.Any() || !l.Registers(true) && !l.Registers(false) {
+	l := s.Load
+	calls := s.open.writtenSteady
+	bounds := s.Bounds.OrDefaults()
+	registers := l.Registers(true) || l.Registers(false)
+	if s.Applications.Any() || !registers {
 		return model.SteadyCalls{}
 	}
 	busy := s.lastEvent()
@@ -59,7 +63,8 @@ func (s Scenario) steadyCalls(on System) model.SteadyCalls {
 	seen := s.slowed(max(bounds.Sync, bounds.Push)) + l.ObserveInterval
 	calls.Hold = cmp.Or(calls.Hold, max(seen, time.Second, (busy/maxVisits).Truncate(time.Second)))
 	needs := func(p verdict.Property) bool {
-		isWanted := s.expects(p) || !isThrifty && !slices.Contains(s.Ignore, p)
+		isAffordable := !isThrifty && !slices.Contains(s.Ignore, p)
+		isWanted := s.expects(p) || isAffordable
 		return isWanted && slices.Contains(on.Promises, p) && l.ObserveInterval > 0
 	}
 	fill(&calls.Subscribers, calls.Subscribers || fixed.subscribers, needs(verdict.Pushed) && l.Registers(true))
@@ -88,7 +93,9 @@ func (s Scenario) mayStrandSubscribers() bool {
 		family := f.Kind.Fault().Family
 		hitsAllNodes := slices.Contains(f.On, All) || len(f.On) >= s.Cluster.Nodes
 		isCutOff := f.namesWorkload() && family != run.ClockFamily
-		return !f.Kind.Ends() && (isCutOff || hitsAllNodes && (f.Kind.Stops() || family == run.DefectFamily))
+		mayStopServing := f.Kind.Stops() || family == run.DefectFamily
+		losesAllNodes := hitsAllNodes && mayStopServing
+		return !f.Kind.Ends() && (isCutOff || losesAllNodes)
 	}
 	polls := calls.Subscribers && calls.RoamingInterval > 0 && s.Load.Protocol != model.GRPC
 	return polls && slices.ContainsFunc(s.Plan, hitsAll)

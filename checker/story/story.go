@@ -30,8 +30,8 @@ type Input struct {
 
 // Bounds are the fields of checker.Bounds that this package uses, with their defaults filled in.
 type Bounds struct {
-	Converge, Sync, UnhealthyAfter, RemovedAfter, ExpirySlack, ProbedDown, ProbedUp, Linearize time.Duration
-	MinOperations                                                                              int
+	Converge, Sync, ProbedDown, ProbedUp, Linearize time.Duration
+	MinOperations                                   int
 }
 
 type span = facts.Span

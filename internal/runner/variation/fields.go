@@ -106,8 +106,9 @@ func (all fields) find(name string, anyWord bool) (_ field, guessed bool, _ erro
 		}
 		// The periods that muster derives would make "from" and "for" ambiguous in every scenario.
 		// So would each fault that has no "for".
-		isUnsetFor := f.isFaultLength() && f.value.IsZero()
-		hidden := f.isDerived() && !strings.Contains(name, "steady_calls") || isUnsetFor && !strings.Contains(name, "[")
+		isUnnamedPeriod := f.isDerived() && !strings.Contains(name, "steady_calls")
+		isUnnamedLength := f.isFaultLength() && f.value.IsZero() && !strings.Contains(name, "[")
+		hidden := isUnnamedPeriod || isUnnamedLength
 		if strings.HasSuffix(f.path, "."+name) && !hidden {
 			found = append(found, f)
 		}

@@ -2,7 +2,7 @@
 //
 // It plans and runs the rounds of package search, for scenarios (schedule.go, guide.go, run.go). A round runs a trial
 // of the catalog's families (trials.go), draws a new case, or varies one from the corpus. A drawn case has a load
-// (case.go, usage.go, choices.go, store.go), settings (settings.go), and faults (plan.go, background.go, preemption.go)
+// (draw.go, usage.go, choices.go, store.go), settings (settings.go), and faults (plan.go, background.go, preemption.go)
 // that are chosen for what they have not tried (worth.go). Some have clients that no family has (special.go,
 // store_special.go), and none has the trigger of a known bug (avoid.go). A variation replays a case up to a moment,
 // forks the world, and injects a fault there (aims.go). A case enters the corpus if its run reached a new feature

@@ -50,7 +50,8 @@ type lane struct {
 
 // joinSteady adds the clients of the steady calls, and returns the services that observers must list.
 func (r *roster) joinSteady() (ephemeral, persistent []model.Service) {
-	calls, names := r.Load.SteadyCalls, r.Services()
+	calls := r.Load.SteadyCalls
+	names := r.Services()
 	if calls.Interval == 0 {
 		return nil, nil
 	}
@@ -75,7 +76,8 @@ func (r *roster) steadyFrom() time.Duration { return max(r.Load.WarmUp, r.Load.S
 
 // joinPulses adds a pacer for the writes and for each mode of reads, of each kind of instance.
 func (r *roster) joinPulses(node int, roams bool) {
-	calls, names := r.Load.SteadyCalls, r.Services()
+	calls := r.Load.SteadyCalls
+	names := r.Services()
 	interval := calls.Interval
 	if roams {
 		interval = calls.RoamingInterval
@@ -89,9 +91,11 @@ func (r *roster) joinPulses(node int, roams bool) {
 		if !r.Load.Registers(ephemeral) {
 			continue
 		}
-		kind, write := "persistent", writePersistent
+		kind := "persistent"
+		write := writePersistent
 		if ephemeral {
-			kind, write = "ephemeral", writeEphemeral
+			kind = "ephemeral"
+			write = writeEphemeral
 		}
 		add(kind+"-writer", write)
 		// A load may repeat a mode to give it more weight.

@@ -108,8 +108,8 @@ func fitExpectations(d system.Description, scenario *scenarios.Scenario) {
 	load := scenario.Load
 	expect := scenarios.Expect{}
 	for property, outcome := range scenario.Expect {
-		if isOwn := property == verdict.Running && scenario.HasDefaults(); isOwn || !scenario.IsDefault("expect") ||
-			judgedBy(d, scenario, property) {
+		isOwn := property == verdict.Running && scenario.HasDefaults()
+		if isOwn || !scenario.IsDefault("expect") || judgedBy(d, scenario, property) {
 			expect[property] = outcome
 		}
 	}
