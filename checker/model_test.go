@@ -319,6 +319,22 @@ func TestANodeOwesWhatItHasShown(t *testing.T) {
 	})
 }
 
+func TestTheCopyOfALostConnectionShowsNoLaterRegistration(t *testing.T) {
+	// The client loses its connection while n1 is paused, and then registers again. n2 briefly lists one of the two.
+	renewed := instance(1, "2")
+	flickers := func(listed model.Instance) *sketch {
+		return ephemeralSketch(100).speaking(model.GRPC, "nacos2").fault(run.KindPause, 10, 40).on("n1").
+			registers("e1", subject, 9, 9.1).sends("n1", model.Heartbeat, subject, 14, model.Unknown).
+			registers("e1", renewed, 41, 41.1).heartbeats("e1", renewed, 45, 100).
+			observes("n2", 30, 42).observes("n2", 42, 43, listed).observes("n2", 43, 44).
+			allObserve(44, 100, renewed)
+	}
+	checkExamples(t, NoLoss, []example{
+		{"the old values", flickers(subject), Holds, ""},
+		{"the new values", flickers(renewed), Violated, "n2 does not list"},
+	})
+}
+
 func TestARestartedNodeOwesWhatItsPeersShowedFirst(t *testing.T) {
 	// restarts has a registration that is not due when n2 restarts. It precedes the first lists of n1 and n3.
 	restarts := func(until float64) *sketch {

@@ -66,6 +66,8 @@ type leaseTracker struct {
 	*Instance
 	// withdrawnAt is the latest time at which a deregistration, or the loss of a connection, may have taken effect.
 	withdrawnAt time.Duration
+	// disconnectedAt is when the client may last have lost its connection.
+	disconnectedAt time.Duration
 	// lastDeregistration is the last deregistration, and firstRegistration the first registration since then.
 	lastDeregistration, firstRegistration *facts.Action
 	// lastDueSigns holds, for each node, the last sign of life whose time for replication is over.
@@ -83,6 +85,7 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	i.leases = make(leases, len(m.Nodes))
 	i.OwnLeases = make(leases, len(m.Nodes))
 	l := &leaseTracker{Groups: m.Groups, Instance: i, withdrawnAt: -1, series: make([]renewals, len(m.Nodes))}
+	l.disconnectedAt = -1
 	l.discountsPauses = m.Traits.DiscountsPauses
 	l.lastDueSigns = make([]*facts.Action, len(m.Nodes))
 	var changes []reach.Change
@@ -92,7 +95,10 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 		}})
 	}
 	for _, at := range failures {
-		changes = append(changes, reach.Change{At: at, Apply: func() { l.withdraw(at, at) }})
+		changes = append(changes, reach.Change{At: at, Apply: func() {
+			l.disconnectedAt = at
+			l.withdraw(at, at)
+		}})
 	}
 	for n := range i.Actions {
 		switch a := &i.Actions[n]; {

@@ -2,9 +2,11 @@ package allowed
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/internal/reach"
 	"muster/model"
 )
@@ -12,7 +14,8 @@ import (
 // sighting is a period in which a node began to list an instance: from a list without it to the next, which has it.
 type sighting struct {
 	facts.Span
-	node int
+	node   int
+	listed *model.Instance
 }
 
 // sightingsOf returns the sightings of each instance in the observers' lists. A run begins with empty lists.
@@ -29,7 +32,8 @@ func sightingsOf(g *reach.Groups, observed []*facts.View) map[facts.InstanceID][
 		for at := range v.Listed {
 			if key := v.Listed[at].Key(); !listsNear(previous, key, at) {
 				id := facts.InstanceID{Service: v.Service, Key: key}
-				all[id] = append(all[id], sighting{facts.Span{From: previous.Asked, To: v.Answered}, node})
+				during := facts.Span{From: previous.Asked, To: v.Answered}
+				all[id] = append(all[id], sighting{during, node, &v.Listed[at]})
 			}
 		}
 		previousViews[place] = v
@@ -69,11 +73,21 @@ func (l *leaseTracker) grantOnSighting(seen sighting) {
 //	lists at n3                absent       listed: n3 need not know of either write
 func (l *leaseTracker) showsRegistration(seen sighting) bool {
 	followsWithdrawal := seen.From > l.withdrawnAt
-	if l.firstRegistration == nil || !followsWithdrawal {
+	if l.firstRegistration == nil || !followsWithdrawal || l.mayBeOfLostConnection(seen.listed) {
 		return false
 	}
 	lists := facts.View{Node: l.Nodes[seen.node], Asked: seen.From, Answered: seen.To}
 	return l.lastDeregistration == nil || l.MustShow(lists, *l.lastDeregistration, true)
+}
+
+// mayBeOfLostConnection reports whether an entry has values from before the client last lost its connection. The node
+// of that connection may have noticed the loss late, and passes on its copy before it passes on the removal.
+func (l *leaseTracker) mayBeOfLostConnection(listed *model.Instance) bool {
+	return slices.ContainsFunc(l.Actions, func(a facts.Action) bool {
+		isSameRegistration := a.Call == model.Register && history.SameMetadata(a.Instance.Metadata, listed.Metadata)
+		isOld := a.Invoked <= l.disconnectedAt && a.Instance.Weight == listed.Weight
+		return isOld && (isSameRegistration || a.Call == model.Update)
+	})
 }
 
 // canHoldRegistration reports whether no fault until a moment has given a node a reason to drop firstRegistration.
