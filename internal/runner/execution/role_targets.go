@@ -31,6 +31,7 @@ func (c *roster) resolve(number int, fault scenarios.Fault) (injection Injection
 	}
 	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	named.reverted = c.revertedBy(injection)
+	named.takesFormerLeader = !fault.Optional && !fault.Kind.Ends()
 	if err := named.take(fault.Roles()); err != nil {
 		return injection, "", err
 	}
@@ -185,6 +186,16 @@ type resolution struct {
 	// isRolling is set for the roles of a fault with a Gap. Their nodes need not run now, and those of one role may all
 	// have been named otherwise.
 	isRolling bool
+	// takesFormerLeader is set if the step is due even while an earlier fault keeps the cluster without a leader.
+	takesFormerLeader bool
+}
+
+// leader returns the node that has the role Leader, or "".
+func (r *resolution) leader() string {
+	if r.takesFormerLeader {
+		return cmp.Or(r.roster.Leader, r.roster.FormerLeader)
+	}
+	return r.roster.Leader
 }
 
 type found struct {
@@ -225,6 +236,9 @@ func (r *resolution) take(roles []scenarios.Role) error {
 		r.taken = appendNew(r.taken, machines...)
 		r.found = append(r.found, found{role, machines})
 		if word := roleWord(role); word != "" && len(machines) == 1 {
+			if role == scenarios.Leader && machines[0] != r.roster.Leader && machines[0] == r.leader() {
+				word = "former leader"
+			}
 			r.words[machines[0]] = word
 		}
 	}
@@ -252,15 +266,15 @@ func (r *resolution) find(role scenarios.Role) ([]string, error) {
 	}
 	switch role {
 	case scenarios.Leader:
-		if isOut := c.Leader != "" && c.down(c.Leader) && !r.isRolling; c.Leader == "" || isOut {
+		if isOut := r.leader() != "" && c.down(r.leader()) && !r.isRolling; r.leader() == "" || isOut {
 			return nil, errors.New("no node reports being the leader")
 		}
-		return []string{c.Leader}, nil
+		return []string{r.leader()}, nil
 	case scenarios.Follower:
-		if c.Leader == "" {
+		if r.leader() == "" {
 			return nil, errors.New("no node reports being the leader, so the followers are unknown")
 		}
-		return r.draw(role, r.candidates(c.Leader))
+		return r.draw(role, r.candidates(r.leader()))
 	case scenarios.Followers:
 		return r.followers()
 	case scenarios.Any:
@@ -384,11 +398,11 @@ func (r *resolution) followers() ([]string, error) {
 	if former := r.formerHolders(scenarios.Follower); len(former) > 0 {
 		return former, nil
 	}
-	if r.roster.Leader == "" {
+	if r.leader() == "" {
 		return nil, errors.New("no node reports being the leader, so the followers are unknown")
 	}
 	all, _ := r.all() // it has no nodes if it fails
-	if followers := without(all, []string{r.roster.Leader}); len(followers) > 0 {
+	if followers := without(all, []string{r.leader()}); len(followers) > 0 {
 		return followers, nil
 	}
 	return nil, fmt.Errorf("%s applies to none of the %s", r.kind, scenarios.Followers)

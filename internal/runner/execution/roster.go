@@ -42,9 +42,9 @@ type rosterState struct {
 	Names map[string]string
 	// Serving maps each client to the node that last acknowledged it (see NodeOf).
 	Serving map[string]string
-	// Leader is the leader of the highest term seen, or "".
-	Leader string
-	Term   float64
+	// Leader is the leader of the highest term seen, or "". FormerLeader is the last one that has stepped down.
+	Leader, FormerLeader string
+	Term                 float64
 	// WrittenAt is when a persistent write was last acknowledged.
 	WrittenAt time.Duration
 	// LeaderAt holds the leader just before each step, by its number.
@@ -159,7 +159,9 @@ func (c *roster) logged(event run.NodeEvent) {
 		case event.Text("state") == "leader":
 			c.Leader, c.Term = event.Machine, term
 		case c.Leader == event.Machine:
-			c.Leader, c.Term = "", term
+			c.FormerLeader = c.Leader
+			c.Leader = ""
+			c.Term = term
 		}
 	case run.EventRaftLeader:
 		if leader, known := c.Names[event.Text("leader")]; known {

@@ -206,6 +206,21 @@ func TestResponsibleFor(t *testing.T) {
 	require.Equal(t, []string{"n5"}, injection.Machines)
 }
 
+func TestWithoutALeaderAStepTakesTheFormerOne(t *testing.T) {
+	c := troupe(1, state("n2", "leader", 2), state("n2", "follower", 2))
+	_, text, err := c.resolve(1, Isolate(Leader))
+	require.NoError(t, err)
+	require.Equal(t, "isolate n2 (former leader)", text)
+	injection, _, err := c.resolve(2, Kill(Followers))
+	require.NoError(t, err)
+	require.Equal(t, []string{"n1", "n3", "n4", "n5"}, injection.Machines)
+
+	optional := Isolate(Leader)
+	optional.Optional = true
+	_, _, err = c.resolve(3, optional)
+	require.ErrorContains(t, err, "no node reports being the leader")
+}
+
 func TestUnresolvableRoles(t *testing.T) {
 	led := state("n2", "leader", 2)
 	cases := map[string]struct {
