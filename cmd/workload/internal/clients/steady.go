@@ -158,10 +158,13 @@ func (p *pacer) work(ctx context.Context) {
 			p.roster.printer.Abort(err)
 			return
 		}
-		began := l.Preferred
 		working.Go(func() {
-			p.task(ctx, l, turn)
-			p.release(l, began)
+			// Like the load's clients, one that roams tries the next node at once. The next turn would overstate each
+			// outage that a timeout ends.
+			if p.run(ctx, l, turn) {
+				p.run(ctx, l, turn)
+			}
+			p.release(l)
 		})
 	}
 }
@@ -204,8 +207,21 @@ func (p *pacer) newWorker(number int) (*worker.Worker, error) {
 	return w, nil
 }
 
-// release frees a lane whose task has begun at a node. The first lane that leaves that node takes the others along.
-func (p *pacer) release(l *lane, began int) {
+// run runs the task in a lane. It reports whether that lane was the first to leave its node, and so takes the others
+// along.
+func (p *pacer) run(ctx context.Context, l *lane, turn int) bool {
+	began := l.Preferred
+	p.task(ctx, l, turn)
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	isFirst := p.node == began && l.Preferred != began
+	if isFirst {
+		p.node = l.Preferred
+	}
+	return isFirst && ctx.Err() == nil
+}
+
+func (p *pacer) release(l *lane) {
 	if l.IsFailing() && !p.roams { // its connection would wait for a backoff, which would hide the recovery
 		l.disconnect()
 	}
@@ -213,9 +229,6 @@ func (p *pacer) release(l *lane, began int) {
 	defer p.mutex.Unlock()
 	l.isBusy = false
 	l.usedAt = time.Now()
-	if p.node == began {
-		p.node = l.Preferred
-	}
 }
 
 func (p *pacer) Close() {
