@@ -189,7 +189,7 @@ func TestSilentConnections(t *testing.T) {
 			}
 		}
 		require.Len(t, registered, 2)
-		require.Greater(t, registered[1], 40*time.Second)
+		require.GreaterOrEqual(t, registered[1], 40*time.Second, "the redo may come as the silence ends")
 		require.True(t, gone, "the node dropped the connection and notified the subscribers")
 	})
 }
