@@ -31,13 +31,13 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	silence := model.Silence{Client: 1, From: plan.lastTime() + time.Second}
 	plan = append(plan, At(expired, Kill(Leader))) // the leader has a vote, and each other node is now needed
 	stop := expired + timing.Converge
+	rate, rivalPace := paces(rounds)
 	s := Scenario{
 		Profiles: []Profile{Nacos2},
 		Cluster:  Nodes(pairNodes),
 		Load: model.Load{
 			EphemeralClients: 3, PersistentClients: 4, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
-			OperationsPerSecond: float64(len(rounds)),
-			ReadShare:           0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
+			OperationsPerSecond: rate, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
 			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop,
 			Scripted: scripts, Silences: []model.Silence{silence},
@@ -45,7 +45,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 				{Server: 3, From: rounds[0].lastTime() + soon}, // when all faults of the first round have begun
 				{Server: 1, From: stable}, {Server: 2, From: stable, For: outage},
 			},
-			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: rivalPace(rounds), CanaryAt: stop},
+			Variety: model.Variety{GRPCShare: 0.5, Rivals: pairNodes, RivalPace: rivalPace, CanaryAt: stop},
 		},
 		Plan:   plan,
 		Lasts:  max(stop+bounds.Sync, expired+bounds.Detect+pairWatch) + pairWatch,
@@ -57,15 +57,15 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	return s
 }
 
-// rivalPace returns the time between two writes of a rival. A node behind a cut that rejects answers at once, and is
-// back at once, so only frequent calls meet it just after the cut and just after the heal. A long fault cannot afford
-// them.
-func rivalPace(rounds []Plan) time.Duration {
+// paces returns the rate of the load, and the time between two writes of a rival. A node behind a cut that rejects
+// answers at once, and is back at once, so only frequent calls meet it just after the cut and just after the heal. A
+// long fault cannot afford them.
+func paces(rounds []Plan) (operationsPerSecond float64, rivalPace time.Duration) {
 	rejects := slices.ContainsFunc(slices.Concat(rounds...), func(s Step) bool { return s.Fault.Rejects })
 	if isPair := len(rounds) > 1; isPair && rejects {
-		return 250 * time.Millisecond
+		return 8, 250 * time.Millisecond
 	}
-	return 2 * time.Second
+	return float64(len(rounds)), 2 * time.Second
 }
 
 // withHabits gives the clients some of the habits that add no calls. Each bit of turn decides about one.
