@@ -117,7 +117,10 @@ func (l Load) steadyProblems() (wrong fieldErrors) {
 			wrong.add("steady_calls."+key, "%s is %v; it must be at least %v", key, value, least)
 		}
 	}
-	atLeast("interval", c.Interval, shortest)
+	if c.Interval < shortest {
+		wrong.add("steady_calls.interval", "interval is %v; it must be at least %v, or 0s for no steady calls",
+			c.Interval, shortest)
+	}
 	atLeast("roaming_interval", cmp.Or(c.RoamingInterval, shortest), shortest)
 	atLeast("from", c.From, 0)
 	atLeast("hold", c.Hold, time.Second)

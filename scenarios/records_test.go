@@ -208,7 +208,7 @@ func (r *records) stretches() (all []wrongStretch) {
 				continue
 			}
 			for _, s := range r.follow(id, lists, r.presence) {
-				// A steady death harms only if it expires late, and a subscriber's list only if a push is late.
+				// A steady death harms only if it expires late. Only verdicts follow an announced subscription.
 				s.isUnsure = id.service.IsSteady() && (kindsOfFlaws[s.how] == "dead" || model.IsSteady(s.holder))
 				all = append(all, s)
 			}

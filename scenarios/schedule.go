@@ -159,8 +159,12 @@ func (s Scenario) Length(on System) time.Duration {
 }
 
 // tail returns how long a run would continue after its last step, with steady calls and without a length of its own.
-// Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers.
+// Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers. It returns 0
+// if the schedule has chosen the length.
 func (s Scenario) tail() time.Duration {
+	if s.open.lasts {
+		return 0
+	}
 	l := &s.Load
 	on := System{Promises: checker.Properties}
 	s.open = open{writtenSteady: l.SteadyCalls, lasts: true}

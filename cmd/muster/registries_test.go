@@ -47,7 +47,7 @@ func TestSimulatedConsul(t *testing.T) {
 		// A known bug can end a run that cuts the power. The second run is a split case, which never does.
 		{[]string{"explore", "--registry", "consul", "--runs", "2", "-j", "1", "--out", out}, exit.OK, "failed none"},
 		{[]string{"simulate", "testdata/wiped.yaml", "--registry", "consul", "--out", out}, exit.Unexpected,
-			"Violates durable"},
+			"durable “persistent writes are listed in time and never lost”"},
 		{[]string{"shrink", filepath.Join(out, "wiped-consul-1.12.9-seed1")}, exit.OK, `"kind": "wipe-disk"`},
 	} {
 		code, stdout, stderr := invoke(t, step.arguments...)

@@ -101,7 +101,7 @@ type Run struct {
 	// Lasted is the run's length in true time.
 	Lasted time.Duration `json:"lasted_ns"`
 	// Tail is how long the schedule would continue the run after its last step, had the scenario left that open. It is
-	// 0 if that is not known.
+	// 0 if the scenario did, or if that is not known.
 	Tail time.Duration `json:"tail_ns,omitempty"`
 	// Interrupted says why the run ended early, if it did. End has the same information for programs; read it with
 	// Ending.

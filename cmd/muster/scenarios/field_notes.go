@@ -199,7 +199,7 @@ var notes = withObjectives(map[string]note{
 	"load.zones.clients.ephemeral_clients":  {says: "Its ephemeral clients."},
 	"load.zones.clients.persistent_clients": {says: "Its persistent clients."},
 	"load.zones.clients.subscribers":        {says: "Its subscribers."},
-	"load.operations_per_second": {usual: "20",
+	"load.operations_per_second": {usual: "10; with objectives, 20",
 		says: "The total rate of the ephemeral and persistent clients, without " +
 			"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
 			"so. At 0, ephemeral clients only register and send heartbeats."},
@@ -249,7 +249,7 @@ var notes = withObjectives(map[string]note{
 	"load.random_phases": {usual: "true",
 		says: "The seed chooses when each client first sends a heartbeat, polls and connects. With `false`, the clients " +
 			"of a small load do that together."},
-	"load.observe_interval": {usual: "500ms; longer for more than 20 services, or a slow link",
+	"load.observe_interval": {usual: "1s; with objectives, 500ms; longer for over 20 services, or a slow link",
 		says: "How often an observer at each node lists each service, and how long it waits for an answer. " +
 			"At 0 there are no observers, which most properties need."},
 	"load.failover_probe": {says: "The time between the persistent writes of a probe that measures outages. It " +
@@ -270,14 +270,14 @@ var notes = withObjectives(map[string]note{
 		says: "[Further clients](scenarios.md#the-schedule) that keep making each kind of call at each node. The " +
 			"omitted fields are derived, unless a complete file sets `interval` and `hold`."},
 	"load.steady_calls.interval": {usual: "1s for every three nodes; longer on a `--target` or in a very long run",
-		says: "The time between two calls of a kind at one node. `0s` means no steady calls."},
+		says: "The time between two calls of a kind at one node, at least 100ms. `0s` means no steady calls."},
 	"load.steady_calls.roaming_interval": {usual: "1s",
 		says: "The same for the clients that change their node after a failure. Outages are this exact."},
 	"load.steady_calls.from":        {says: "When they begin, if that is after `warm_up`."},
-	"load.steady_calls.hold":        {says: "How long a visitor leaves its instance unchanged."},
+	"load.steady_calls.hold":        {says: "How long a visitor leaves its instance unchanged, at least 1s."},
 	"load.steady_calls.subscribers": {says: "Adds a subscriber at each node."},
 	"load.steady_calls.deaths":      {says: "Adds ephemeral instances whose clients fall silent at once."},
-	"load.steady_calls.lease":       {says: "Their lease, over Nacos's HTTP API. 0 means that of the load."},
+	"load.steady_calls.lease":       {says: "Their lease over Nacos's HTTP API, at least 1s. 0 means the load's."},
 	"load.steady_calls.servers": {says: "Adds a persistent instance for each node, whose server keeps dying and " +
 		"returning."},
 	"load.silences": {usual: "one in each fault, with an objective on dead instances",
