@@ -10,6 +10,9 @@ import (
 // incidentScenarios returns the scenarios of mistakes and losses in operation.
 func incidentScenarios() []Scenario {
 	lost := Expect{verdict.Linearizable: verdict.Violated, verdict.Durable: verdict.Violated}
+	// A node on its own would also acknowledge steady writes. Their loss would hide whether its lists are wrong.
+	besideLoneNode := defaultLoad()
+	besideLoneNode.SteadyCalls.From = 30 * time.Second
 	return []Scenario{
 		{
 			Name:  "two-survivors",
@@ -72,6 +75,7 @@ func incidentScenarios() []Scenario {
 			Claim: "A node that runs alone with an empty disk serves lists that lack acknowledged writes. " +
 				"With the right member list it refuses to start, and the others agree.",
 			Source: "A lost volume together with a lost setting. etcd refuses such a member by its cluster ID.",
+			Load:   besideLoneNode,
 			Plan: Plan{
 				Around(injectFrom, injectWithin, WipeDisk(Node(3))),
 				At(18*time.Second, WrongMembers(Node(3))),
