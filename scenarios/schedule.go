@@ -57,6 +57,8 @@ type derivedTimes struct {
 	steady            model.SteadyCalls
 	// patience is the longest [Scenario.patience] so far, or 0.
 	patience time.Duration
+	// tail is [Scenario.tail], or 0 if the length is derived.
+	tail time.Duration
 }
 
 // Scheduled returns the scenario with all that it leaves unset derived for a system: its times, its steady calls and
@@ -103,6 +105,8 @@ func (s Scenario) Scheduled(on System) Scenario {
 	if unset.lasts {
 		s.Lasts = s.Length(on)
 		s = s.outlastingTimers(on)
+	} else {
+		last.tail = s.tail(on)
 	}
 	s.open.derived.stop = s.Load.Stop
 	s.open.derived.lasts = s.Lasts
@@ -159,14 +163,9 @@ func (s Scenario) Length(on System) time.Duration {
 }
 
 // tail returns how long a run would continue after its last step, with steady calls and without a length of its own.
-// Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers. It returns 0
-// if the schedule has chosen the length.
-func (s Scenario) tail() time.Duration {
-	if s.open.lasts {
-		return 0
-	}
+// Advice on a run that was too short is derived from it, and may also add ephemeral clients and observers.
+func (s Scenario) tail(on System) time.Duration {
 	l := &s.Load
-	on := System{Promises: checker.Properties}
 	s.open = open{writtenSteady: l.SteadyCalls, lasts: true}
 	l.EphemeralClients = max(l.EphemeralClients, 1)
 	l.ObserveInterval = cmp.Or(l.ObserveInterval, time.Second)

@@ -181,7 +181,7 @@ func (a Adviser) unmet(preconditions ...precondition) (all Advice) {
 var byCause = map[verdict.Cause][]precondition{
 	verdict.CauseFaultRemains:    {faultsEnd},
 	verdict.CauseNoMajority:      {faultsEnd},
-	verdict.CauseLoadStopped:     {hasSteadyCalls, lastsAsScheduled},
+	verdict.CauseLoadStopped:     {hasSteadyCalls, outlastsRecovery},
 	verdict.CauseTooManyOrders:   {searchable},
 	verdict.CauseFaultUnmet:      {hasOperations, callsMeetFaults},
 	verdict.CauseConditionMissed: {conditionsOccur},
@@ -197,28 +197,28 @@ var preconditions = map[verdict.Property][]precondition{
 		callsOften},
 	verdict.MonotonicReads: {hasPersistent, hasOperations, hasWrites, hasReads, callsOften},
 	verdict.Durable: {
-		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops,
+		hasPersistent, hasOperations, hasWrites, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops,
 		callsOften,
 	},
-	verdict.Converged:  {hasEphemeral, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
-	verdict.NoLoss:     {hasEphemeral, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
-	verdict.Kept:       {hasEphemeral, hasHeartbeats, hasObservers, lastsAsScheduled, observedOften},
-	verdict.Spread:     {hasEphemeral, hasObservers, observedOften, faultsEnd, losesNode, hasSteadyCalls, lastsAsScheduled},
-	verdict.NoGhost:    {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, lastsAsScheduled, observedOften},
-	verdict.Expiry:     {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, hasDeaths, lastsAsScheduled, observedOften},
+	verdict.Converged:  {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	verdict.NoLoss:     {hasEphemeral, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	verdict.Kept:       {hasEphemeral, hasHeartbeats, hasObservers, outlastsRecovery, lastsAsScheduled, observedOften},
+	verdict.Spread:     {hasEphemeral, hasObservers, observedOften, faultsEnd, losesNode, hasSteadyCalls, outlastsRecovery},
+	verdict.NoGhost:    {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, outlastsRecovery, observedOften},
+	verdict.Expiry:     {hasEphemeral, hasObservers, faultsEnd, hasSteadyCalls, hasDeaths, outlastsRecovery, observedOften},
 	verdict.Probed:     {hasObservers, faultsEnd, hasOutage, observedOften},
-	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, lastsAsScheduled, observedOften},
+	verdict.AsWritten:  {hasObservers, hasOperations, hasWrites, faultsEnd, outlastsRecovery, observedOften},
 	verdict.Scoped:     {hasObservers, hasOperations, hasWrites, observedOften},
-	verdict.Services:   {hasOperators, hasObservers, faultsEnd, lastsAsScheduled, loadStops},
+	verdict.Services:   {hasOperators, hasObservers, faultsEnd, outlastsRecovery, loadStops},
 	verdict.Listed:     {otherwiseRemove("add applications with a provider")},
 	verdict.Served:     {otherwiseRemove("add applications with a request")},
-	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, lastsAsScheduled, observedOften, loadStops},
-	verdict.NoRepeat:   {hasSubscribers, faultsEnd, lastsAsScheduled, loadStops},
-	verdict.Available:  {faultsEnd, lastsAsScheduled, hasObservers, observedOften},
-	verdict.Steady:     {faultsEnd, lastsAsScheduled, hasObservers, observedOften},
+	verdict.Pushed:     {hasSubscribers, hasObservers, faultsEnd, outlastsRecovery, observedOften, loadStops},
+	verdict.NoRepeat:   {hasSubscribers, faultsEnd, outlastsRecovery, loadStops},
+	verdict.Available:  {faultsEnd, outlastsRecovery, hasObservers, observedOften},
+	verdict.Steady:     {faultsEnd, outlastsRecovery, hasObservers, observedOften},
 	verdict.WellFormed: {hasObservers, observedOften, otherwiseRemove("use a node with Nacos's API")},
 	verdict.Answers:    {otherwiseRemove("let a script send requests that docs/reference/properties.md covers")},
-	verdict.OneLeader:  {lastsAsScheduled, otherwiseRemove("use a node that logs its elections")},
+	verdict.OneLeader:  {outlastsElection, otherwiseRemove("use a node that logs its elections")},
 	verdict.Released:   {otherwiseRemove("use muster simulate")},
 	verdict.Unblocked:  {otherwiseRemove("use muster simulate")},
 	verdict.Asserted:   {otherwiseRemove("use a node that has such assertions")},
@@ -251,7 +251,7 @@ func faultsEnd(a Adviser) (advice Advice) {
 		step := addTo("plan", "{at: %s, fault: {kind: %s%s}}", wholeSeconds(at), undo, a.targets(undo, s))
 		advice = advice.and(Advice{Edits: []Edit{step}})
 	}
-	return advice.and(lastsAsScheduled(a.after(advice.Edits)))
+	return advice.and(outlastsRecovery(a.after(advice.Edits)))
 }
 
 // targets returns the field "on" for a step of kind undo that ends the fault s. It is empty if that kind has no
@@ -297,14 +297,20 @@ func (a Adviser) lasts(enough time.Duration) Advice {
 	return unless(a.End >= enough, setTo("lasts", enough))
 }
 
-// lastsAsScheduled asks for the length that the schedule would give the run. It gives no advice if the cluster never
+// lastsAsScheduled asks for the length that the schedule would give the run.
+func lastsAsScheduled(a Adviser) Advice { return a.lasts(max(a.LastStep, a.Load.WarmUp) + a.Run.Tail) }
+
+// outlastsRecovery is lastsAsScheduled for a cluster that must recover first. It gives no advice if the cluster never
 // recovers, since no length would be enough.
-func lastsAsScheduled(a Adviser) Advice {
+func outlastsRecovery(a Adviser) Advice {
 	if !a.Recovers {
 		return Advice{}
 	}
-	return a.lasts(max(max(a.LastStep, a.Load.WarmUp)+a.Run.Tail, a.calmFrom()+2*a.Bounds.Sync))
+	recovered := a.lasts(a.calmFrom() + 2*a.Bounds.Sync) // a run of an earlier release has no tail
+	return recovered.and(lastsAsScheduled(a.after(recovered.Edits)))
 }
+
+func outlastsElection(a Adviser) Advice { return a.lasts(a.Bounds.Converge) }
 
 // within asks for an edit that names a time, and for a run that lasts until end. A file is checked against its own
 // lasts, so the advice has that field too if muster has made the run longer than the file says.

@@ -77,18 +77,20 @@ func (r *Registry) assertUnlisted(s *service, metadataID string) {
 // snapshotAudit restores a snapshot into an empty registry, and compares the two. It then restores an empty snapshot
 // there, which must leave nothing. That is expensive, so it skips more audits the larger the state is, and checks each
 // state once.
-type snapshotAudit struct{ commandCount, skippedAudits int64 }
+type snapshotAudit struct{ commandCount, skippedAudits, bytes int64 }
 
 func (a *snapshotAudit) audit(r *Registry) {
 	const minSkipped, bytesPerAudit = 2, 8 << 10
 	commands := r.commandCount()
-	if commands == a.commandCount || a.skippedAudits < minSkipped+r.snapshotBytes.Load()/bytesPerAudit {
+	if commands == a.commandCount || a.skippedAudits < minSkipped+a.bytes/bytesPerAudit {
 		a.skippedAudits++
 		return
 	}
 	*a = snapshotAudit{commandCount: commands}
 	restored := New(Options{Profile: r.options.Profile})
+	realBytes := r.snapshotBytes.Load()
 	err := r.copyTo(restored)
+	a.bytes = r.snapshotBytes.Swap(realBytes) // Admit must not depend on whether the build has assertions
 	if err == nil {
 		err = New(Options{Profile: r.options.Profile}).copyTo(restored)
 	}

@@ -85,7 +85,7 @@ func (l *leaseTracker) showsRegistration(seen sighting) bool {
 func (l *leaseTracker) mayBeOfLostConnection(listed *model.Instance) bool {
 	return slices.ContainsFunc(l.Actions, func(a facts.Action) bool {
 		isSameRegistration := a.Call == model.Register && history.SameMetadata(a.Instance.Metadata, listed.Metadata)
-		isOld := a.Invoked <= l.disconnectedAt && a.Instance.Weight == listed.Weight
+		isOld := a.Invoked <= l.disconnectedAt && a.Phase != model.Fail && a.Instance.Weight == listed.Weight
 		return isOld && (isSameRegistration || a.Call == model.Update)
 	})
 }

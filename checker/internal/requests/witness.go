@@ -70,9 +70,7 @@ func useOf(o *model.Operation) string {
 	switch {
 	case r.Call == model.Heartbeat:
 		return "heartbeats"
-	case r.Call == model.Update && r.Ephemeral:
-		return "ephemeral updates"
-	case r.Call == model.Update && model.IsSteady(r.Client):
+	case r.Call == model.Update && !r.Ephemeral && model.IsSteady(r.Client):
 		return "persistent updates"
 	case r.Call == model.Update:
 		return "updates"

@@ -19,7 +19,7 @@ func (c *roster) resolve(number int, fault scenarios.Fault) (injection Injection
 	injection = Injection{
 		Number: number, Kind: fault.Kind, ID: fault.ID, Undoes: fault.Undoes, Parameters: fault.Parameters,
 	}
-	c.LeaderAt[number] = c.Leader
+	c.LeaderAt[number] = c.leaderFor(fault)
 	if fault.Kind.Fault().Names == run.NamesClients {
 		err = c.resolveOperations(&injection, fault)
 		return injection, describe(injection, nil), err
@@ -31,7 +31,6 @@ func (c *roster) resolve(number int, fault scenarios.Fault) (injection Injection
 	}
 	named := resolution{roster: c, number: number, kind: fault.Kind, words: map[string]string{}}
 	named.reverted = c.revertedBy(injection)
-	named.takesFormerLeader = !fault.Optional && !fault.Kind.Ends()
 	if err := named.take(fault.Roles()); err != nil {
 		return injection, "", err
 	}
@@ -186,17 +185,19 @@ type resolution struct {
 	// isRolling is set for the roles of a fault with a Gap. Their nodes need not run now, and those of one role may all
 	// have been named otherwise.
 	isRolling bool
-	// takesFormerLeader is set if the step is due even while an earlier fault keeps the cluster without a leader.
-	takesFormerLeader bool
+}
+
+// leaderFor returns the node that has the role Leader in a step, or "". An earlier fault may keep the cluster without a
+// leader, and only an optional step may be left out for that.
+func (c *roster) leaderFor(fault scenarios.Fault) string {
+	if fault.Optional || fault.Kind.Ends() {
+		return c.Leader
+	}
+	return cmp.Or(c.Leader, c.FormerLeader)
 }
 
 // leader returns the node that has the role Leader, or "".
-func (r *resolution) leader() string {
-	if r.takesFormerLeader {
-		return cmp.Or(r.roster.Leader, r.roster.FormerLeader)
-	}
-	return r.roster.Leader
-}
+func (r *resolution) leader() string { return r.roster.LeaderAt[r.number] }
 
 type found struct {
 	role     scenarios.Role
@@ -228,7 +229,7 @@ func (r *resolution) take(roles []scenarios.Role) error {
 		if former := r.formerHolders(role); undoesNothing && len(former) > 0 {
 			machines, err = r.draw(role, former)
 		}
-		lacksLeader := r.roster.Leader == "" && (role == scenarios.Follower || role == scenarios.Followers)
+		lacksLeader := r.leader() == "" && (role == scenarios.Follower || role == scenarios.Followers)
 		mayBeEmpty := r.isRolling && rank(role) > 0 && !lacksLeader
 		if err != nil && !mayBeEmpty {
 			return err

@@ -47,7 +47,7 @@ type rosterState struct {
 	Term                 float64
 	// WrittenAt is when a persistent write was last acknowledged.
 	WrittenAt time.Duration
-	// LeaderAt holds the leader just before each step, by its number.
+	// LeaderAt holds the node that had the role Leader in each step, by its number.
 	LeaderAt map[int]string
 	// InForce holds the faults not yet undone, oldest first. Those that a heal undoes are in OnNetwork instead, because
 	// no role depends on them.

@@ -215,6 +215,8 @@ func TestWithoutALeaderAStepTakesTheFormerOne(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"n1", "n3", "n4", "n5"}, injection.Machines)
 
+	require.Equal(t, "n2", c.LeaderAt[1], "a later step may undo the fault by this role")
+
 	optional := Isolate(Leader)
 	optional.Optional = true
 	_, _, err = c.resolve(3, optional)

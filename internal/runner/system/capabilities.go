@@ -20,7 +20,7 @@ package system
 //  4. Refuse the scenarios that need it in fit/applicable.go, or remove what needs it in fit/contract.go.
 //  5. If that clears a field of the scenario, add the field to lostFields in fit/omitted.go, and give it a reason
 //     there. Otherwise the user does not learn of it.
-//  6. If only some drawn cases need a part of the design, offer it in declares, in internal/search/explore/case.go.
+//  6. If only some drawn cases need a part of the design, offer it in declares, in internal/search/explore/space.go.
 type Capabilities struct {
 	// The server.
 

@@ -207,8 +207,8 @@ func (p *pacer) newWorker(number int) (*worker.Worker, error) {
 	return w, nil
 }
 
-// run runs the task in a lane. It reports whether that lane was the first to leave its node, and so takes the others
-// along.
+// run runs the task in a lane. The first lane that leaves its node takes the others along. run reports whether this
+// lane did so because of a failure.
 func (p *pacer) run(ctx context.Context, l *lane, turn int) bool {
 	began := l.Preferred
 	p.task(ctx, l, turn)
@@ -218,7 +218,7 @@ func (p *pacer) run(ctx context.Context, l *lane, turn int) bool {
 	if isFirst {
 		p.node = l.Preferred
 	}
-	return isFirst && ctx.Err() == nil
+	return isFirst && l.IsFailing() && ctx.Err() == nil // some clients also move after a success
 }
 
 func (p *pacer) release(l *lane) {
