@@ -71,6 +71,7 @@ func ResolveRun(r run.Run) (Resolved, error) {
 	s.Varied = r.Varied
 	s.Known = r.Known
 	s.Definition = r.Definition
+	s.Tail = r.Tail
 	return Resolve(s, r.Seed)
 }
 
@@ -97,7 +98,7 @@ func (r Resolved) Run(stage string) run.Run {
 		Interrupted: "unfinished: the run is in progress or was killed", End: run.End{Kind: run.Unfinished},
 		Replay: ReplayCommand(stage, s, r.seed), Expect: map[string]string{}, Details: r.details,
 		ZoneDelay: s.Cluster.longestDelay(), WrittenBounds: s.writtenBounds, Phase: r.phase, Harsh: s.Harsh,
-		Definition: s.Definition, Tail: s.open.derived.tail,
+		Definition: s.Definition, Tail: s.Tail,
 	}
 	if s.Load.Protocol != model.HTTP {
 		made.Protocol = string(s.Load.Protocol)

@@ -87,6 +87,8 @@ type Scenario struct {
 	Varied run.Variation `json:"-"`
 	// Definition becomes run.Run.Definition; see [Scenario.WithDefinition].
 	Definition string `json:"-"`
+	// Tail becomes run.Run.Tail. [Scenario.Scheduled] sets it.
+	Tail time.Duration `json:"-"`
 	// Known holds the failures that its runs may have without failing. It does not affect what happens in a run.
 	Known run.Known `json:"-"`
 	// IsImplied is set if the user has chosen it with its group, or with the whole catalog. A system that cannot run it

@@ -57,8 +57,6 @@ type derivedTimes struct {
 	steady            model.SteadyCalls
 	// patience is the longest [Scenario.patience] so far, or 0.
 	patience time.Duration
-	// tail is [Scenario.tail], or 0 if the length is derived.
-	tail time.Duration
 }
 
 // Scheduled returns the scenario with all that it leaves unset derived for a system: its times, its steady calls and
@@ -106,7 +104,7 @@ func (s Scenario) Scheduled(on System) Scenario {
 		s.Lasts = s.Length(on)
 		s = s.outlastingTimers(on)
 	} else {
-		last.tail = s.tail(on)
+		s.Tail = s.tail(on)
 	}
 	s.open.derived.stop = s.Load.Stop
 	s.open.derived.lasts = s.Lasts

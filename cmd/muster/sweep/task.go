@@ -3,6 +3,7 @@ package sweep
 import (
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"muster/checker/applications"
 	"muster/internal/runner/execution"
@@ -22,8 +23,9 @@ type task struct {
 	// Flags and SharesFile are only for the commands that repeat a run.
 	Flags      []string `json:"flags,omitempty"`
 	SharesFile bool     `json:"shares_file,omitempty"`
-	// Definition is that of the scenario, which its JSON lacks. Only a built-in scenario may be not applicable.
-	Definition string `json:"definition,omitempty"`
+	// Definition and Tail are those of the scenario, which its JSON lacks.
+	Definition string        `json:"definition,omitempty"`
+	Tail       time.Duration `json:"tail_ns,omitempty"`
 	// ApplicationFiles is a hash, so that a sweep starts over if these files change.
 	ApplicationFiles string `json:"application_files,omitempty"`
 	// Variant is set for a family, whose members the worker must fit. Any other scenario has it applied.
@@ -35,6 +37,7 @@ func (t task) job(seed uint64) scenarios.Job {
 	j := t.System.Spec().Job("", t.Scenario, seed)
 	j.Folder, j.Omitted, j.Scenario.Known = "", t.Omitted, t.Known
 	j.Scenario.Definition = t.Definition
+	j.Scenario.Tail = t.Tail
 	j.Scenario.Flags = t.Flags
 	j.Scenario.SharesFile = t.SharesFile
 	return j
@@ -59,7 +62,7 @@ func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (
 	for _, s := range chosen {
 		t := task{
 			Scenario: s, System: bundle, Omitted: on.Omitted(s), Known: on.Spec.KnownFor(s),
-			Flags: s.Flags, SharesFile: s.SharesFile, Definition: s.Definition,
+			Flags: s.Flags, SharesFile: s.SharesFile, Definition: s.Definition, Tail: s.Tail,
 			ApplicationFiles: applications.HashOfFiles(s.Applications),
 		}
 		if _, isFamily := s.Family(); isFamily {
