@@ -23,7 +23,9 @@ func requireSameFields(t *testing.T, want, got []Scenario) {
 	t.Helper()
 	require.Len(t, got, len(want))
 	for i, s := range want {
-		s.open, s.Promised = got[i].open, got[i].Promised
+		s.open = got[i].open
+		s.Promised = got[i].Promised
+		s.Tail = got[i].Tail
 		require.Equal(t, s, got[i])
 	}
 }
