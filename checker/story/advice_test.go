@@ -43,7 +43,8 @@ func TestAdviceOnAnUntriedRecoveryNeverLowersATime(t *testing.T) {
 		a := story.Adviser{
 			Property: verdict.Available, Cause: verdict.CauseLoadStopped, Run: run.Run{Tail: c.tail}, Plan: restart,
 			Load: model.Load{
-				PersistentClients: 2, Stop: 30 * s, SteadyCalls: model.SteadyCalls{Interval: c.interval}, ObserveInterval: s,
+				PersistentClients: 2, Stop: 30 * s, SteadyCalls: model.SteadyCalls{Interval: c.interval},
+				ObserveInterval: s,
 			},
 			Bounds: story.Bounds{Sync: 5 * s}, End: c.end, LastStep: 36 * s, Settled: 51 * s, Recovers: true,
 		}
