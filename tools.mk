@@ -142,7 +142,7 @@ ci-tests: except = $(RACE_PACKAGES)
 ci-tests: test-slow
 	@$(all_tests) -run '$(huge_messages)' ./nodes/distro
 ci-families:
-	$(MAKE) simulate SCENARIO='every-place every-message every-pair' SEEDS=$(call size,1,4) OUT=build/families stamp=
+	$(MAKE) simulate SCENARIO=families SEEDS=$(call size,1,4) OUT=build/families stamp=
 # So few cases may reach no changed line.
 ci-regress:
 	rm -f build/regress/*/comparison.xml

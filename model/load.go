@@ -156,7 +156,7 @@ func (l Load) Moved(to func(time.Duration) time.Duration) Load {
 		*from = to(*from)
 	}
 	for _, moment := range []*time.Duration{
-		&l.WarmUp, &l.Stop, &l.SteadyCalls.From, &l.Variety.CanaryAt,
+		&l.WarmUp, &l.Stop, &l.SteadyCalls.From, &l.Variety.CanaryAt, &l.Variety.ChangesAt,
 		&l.StoreFeatures.RemoveAt, &l.StoreFeatures.LoginsAt,
 	} {
 		*moment = to(*moment)

@@ -95,10 +95,11 @@ func (l Load) Registers(ephemeral bool) bool {
 		return s.Ephemeral == ephemeral && slices.ContainsFunc(s.Actions,
 			func(a Action) bool { return a.Do == Register })
 	})
+	hasBothKinds := l.Variety.Shares() || l.Variety.ChangesAt > 0
 	if ephemeral {
-		return scripted || l.EphemeralClients > 0 || l.Variety.Shares()
+		return scripted || l.EphemeralClients > 0 || hasBothKinds
 	}
-	shared := l.Variety.Shares() && !l.Variety.EphemeralOnly
+	shared := hasBothKinds && !l.Variety.EphemeralOnly
 	return scripted || shared || l.PersistentClients+l.Variety.Rivals > 0
 }
 

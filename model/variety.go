@@ -40,6 +40,11 @@ type Variety struct {
 	// reads again, linearizably if ReadModes allows. It tries until it succeeds, even after Stop.
 	// It needs a persistent service.
 	CanaryAt time.Duration `json:"canary_at_ns,omitempty"`
+	// ChangesAt, if not zero, is when clients begin to make every change of package changes, each in a service of its
+	// own. They write the old states after the warm-up. Each takes ChangesWithin. ChangesNamed keeps only the changes
+	// whose names contain it.
+	ChangesAt    time.Duration `json:"changes_at_ns,omitempty"`
+	ChangesNamed string        `json:"changes_named,omitempty"`
 
 	// Rivals all write and read the same two persistent instances, each through one node. RivalPace is the mean time
 	// between two writes of one rival. 0 means DefaultPace.
@@ -131,9 +136,21 @@ func (p Probe) Busy() bool { return p == ProbeBusy || p == ProbeMixed }
 // Batcher begins the names of the clients of Variety.Batchers.
 const Batcher = "batcher-"
 
+// The names of the clients of Variety.ChangesAt begin with ChangePrefix, and with ChangeOverGRPC if they use gRPC.
+const (
+	ChangePrefix   = "change-"
+	ChangeOverGRPC = ChangePrefix + string(GRPC) + "-"
+)
+
+// ChangesWithin is the time over which the changes of Variety.ChangesAt are spread.
+const ChangesWithin = 8 * time.Second
+
+// changesOverGRPC reports whether some changes use gRPC.
+func (v Variety) changesOverGRPC() bool { return v.ChangesAt > 0 && !v.Basic }
+
 // Mixed reports whether only some clients use gRPC, apart from scripted ones.
 func (l Load) Mixed() bool {
-	return l.Protocol != GRPC && (l.Variety.GRPCShare > 0 || l.Variety.Batchers > 0)
+	return l.Protocol != GRPC && (l.Variety.GRPCShare > 0 || l.Variety.Batchers > 0 || l.Variety.changesOverGRPC())
 }
 
 // UsesGRPC reports whether any client uses gRPC.
@@ -149,6 +166,9 @@ func (l Load) ProtocolOf(client string) Protocol {
 	kind, share := strings.TrimRight(client, "0123456789"), l.Variety.GRPCShare
 	number, err := strconv.ParseFloat(client[len(kind):], 64)
 	selected := err == nil && !strings.HasSuffix(kind, "-n") && int(number*share) > int((number-1)*share)
+	if strings.HasPrefix(client, ChangePrefix) {
+		selected = strings.HasPrefix(client, ChangeOverGRPC)
+	}
 	if l.Protocol == GRPC || kind == Batcher || selected {
 		return GRPC
 	}
@@ -169,6 +189,8 @@ func (v Variety) NeedsNacos2() string {
 	switch {
 	case v.Batchers > 0:
 		return "batchers"
+	case v.changesOverGRPC():
+		return "changes_at"
 	case v.GRPCShare > 0:
 		return "grpc_share"
 	case v.NewestAPI > 1:
@@ -188,7 +210,8 @@ func (v Variety) AddsClients() bool {
 
 // hasClients reports whether any count of clients is set, even to an invalid value.
 func (v Variety) hasClients() bool {
-	return v.Providers != 0 || v.Consumers != 0 || v.Operators != 0 || v.Rivals != 0 || v.Batchers != 0
+	return v.Providers != 0 || v.Consumers != 0 || v.Operators != 0 || v.Rivals != 0 || v.Batchers != 0 ||
+		v.ChangesAt != 0
 }
 
 // problems returns an error for each invalid field.
@@ -232,6 +255,11 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		valid bool
 		must  string
 	}{
+		{"changes_at", v.ChangesAt, v.ChangesAt == 0 || v.ChangesAt >= l.WarmUp+ChangesWithin,
+			fmt.Sprintf("be 0, or at least %v, which is %v after warm_up", l.WarmUp+ChangesWithin, ChangesWithin)},
+		{"changes_at", v.ChangesAt, v.ChangesAt == 0 || l.Protocol != GRPC,
+			"be 0 with the protocol grpc, which the changes need not ask for"},
+		{"changes_named", v.ChangesNamed, v.ChangesNamed == "" || v.ChangesAt != 0, "come with changes_at"},
 		{"rival_pace", v.RivalPace, v.RivalPace == 0 || v.RivalPace >= fastestPace, "be 0 or at least 10ms"},
 		{"maintenance", v.Maintenance, v.Maintenance == 0 || v.Maintenance >= fastestPace, "be 0 or at least 10ms"},
 		{"batchers", v.Batchers, v.Batchers <= 0 || l.EphemeralClients > 0, "be 0 without ephemeral_clients"},
@@ -249,9 +277,9 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 			complain(rule.field, "must %s, got %v", rule.must, rule.value)
 		}
 	}
-	if v.Shares() && l.BeatInterval <= 0 {
+	if sendsHeartbeats := v.Shares() || v.ChangesAt > 0; sendsHeartbeats && l.BeatInterval <= 0 {
 		wrong.add("heartbeat_interval",
-			"variety.providers send heartbeats, so heartbeat_interval must be above 0, got %v",
+			"variety's providers and changes send heartbeats, so heartbeat_interval must be above 0, got %v",
 			l.BeatInterval)
 	}
 	return wrong

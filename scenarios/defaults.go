@@ -13,6 +13,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/model"
+	"muster/model/changes"
 	"muster/model/run"
 )
 
@@ -224,7 +225,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 	o := s.loosestObjectives()
 	s.open.deaths = cmp.Or(o.DeadListed, o.DeadHealthy) != nil && !given("silences") && !s.Applications.Any()
 	if l.EphemeralClients == 0 && l.PersistentClients == 0 && len(l.Scripted) == 0 && !l.Variety.Shares() &&
-		l.Variety.Rivals == 0 {
+		l.Variety.Rivals == 0 && l.Variety.ChangesAt == 0 {
 		ephemeral, persistent := s.namedClients()
 		fill(&l.EphemeralClients, given("ephemeral_clients"), max(8, 4*zones, ephemeral, l.Leaving)+s.neededDeaths())
 		fill(&l.PersistentClients, given("persistent_clients"), max(4, 2*zones, persistent))
@@ -265,7 +266,7 @@ func (s *Scenario) fillLoad(given func(field string) bool) {
 	fill(&l.BeatInterval, given("heartbeat_interval"),
 		min(5*time.Second, cmp.Or(l.UnhealthyAfter, l.Lease, time.Minute)/3).Truncate(time.Millisecond))
 	// Observers list every service at every node, so with many services they would make most of the calls.
-	if l.EphemeralServices+l.PersistentServices > 20 {
+	if l.EphemeralServices+l.PersistentServices+len(changes.Of(l.Variety)) > 20 {
 		observe = 2 * time.Second
 	}
 	fill(&l.ObserveInterval, given("observe_interval"), max(observe, (facts.ReadTrips+1)*trip))

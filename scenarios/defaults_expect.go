@@ -71,10 +71,11 @@ func (s Scenario) decidable(on System) (properties []verdict.Property) {
 		expires    = s.showsExpiry(s.settled(on))
 		leaves     = l.Leaving > 0 && l.Stop > 0
 		departs    = leaves || expires
+		exercises  = operates && s.exercises(persistent && strong && l.ReadShare > 0)
 	)
 	for property, decides := range map[verdict.Property]bool{
 		verdict.Running:        true,
-		verdict.Exercised:      operates && s.exercises(persistent && strong && l.ReadShare > 0),
+		verdict.Exercised:      exercises || l.Variety.ChangesAt > 0,
 		verdict.Linearizable:   persistent && strong && l.ReadShare > 0,
 		verdict.MonotonicReads: operates && l.ReadShare > 0,
 		verdict.Durable:        persistent && settles && end.majority && !end.failing && !facts.MixesKinds(l.Scripted),

@@ -22,8 +22,11 @@ type Family struct {
 	Name, Claim, Source string
 	// Unit says what the places of its trials are, in the plural: "places".
 	Unit string
+	// IsHeavy is set if one trial takes as long as dozens of drawn cases. A search then takes it only by name.
+	IsHeavy bool
 	// Members returns the trials that are known in advance. Each is a built-in scenario, which is fitted to the system
-	// or left out. It needs a Plan and a Claim, and gets the family's name and source. A mere survey has no Places.
+	// or left out. It needs a Claim, and a Plan or changes. It gets the family's name and source. A mere survey has
+	// no Places.
 	Members func() []Trial
 	// Branches, if not nil, returns further trials for a fitted member, given the sites that its run has reached. They
 	// are forked from that run, so they must have its cluster and load. Those at a place of an earlier member's
@@ -86,12 +89,17 @@ type Frame struct {
 
 // Families returns the families of the catalog, in the order in which they are listed and run.
 func Families() []Family {
-	return []Family{everyPlace(), everyMessage(), everyPair()}
+	return []Family{everyPlace(), everyMessage(), everyPair(), everyChange()}
 }
 
 // Entry returns the scenario that stands for the family wherever scenarios are chosen. It has no faults.
 func (f Family) Entry() Scenario {
 	return withDefaults(Scenario{Name: f.Name, Claim: f.Claim, Source: f.Source, Profiles: bothProfiles})
+}
+
+// HasEntry reports whether a scenario stands for the family, rather than for one of its trials.
+func (f Family) HasEntry(s Scenario) bool {
+	return s.Name == f.Name && len(s.Plan) == 0 && s.Load.Variety.ChangesAt == 0
 }
 
 // newSurvey returns a member whose trials are forked from its run, at the times of its calls. Its load stops at a time,
@@ -120,8 +128,8 @@ func familyEntries() (all []Scenario) {
 // Family returns the family of which the scenario is the entry, if it is one.
 func (s Scenario) Family() (Family, bool) {
 	all := Families()
-	i := slices.IndexFunc(all, func(f Family) bool { return f.Name == s.Name })
-	if i < 0 || s.File != "" || len(s.Plan) > 0 {
+	i := slices.IndexFunc(all, func(f Family) bool { return f.HasEntry(s) })
+	if i < 0 || s.File != "" {
 		return Family{}, false
 	}
 	return all[i], true

@@ -158,7 +158,7 @@ func (p *Planner) unlisted() (node Role) {
 	for _, step := range p.Plan {
 		if step.Fault.Kind.HasOnly(run.UnlistsNodes) {
 			node = step.Fault.On[0]
-		} else if changes(step) {
+		} else if changesVoters(step) {
 			node = ""
 		}
 	}
@@ -232,7 +232,7 @@ func (p *Planner) inject(at time.Duration, kind run.Kind, role Role) bool {
 		return false // every node would be the neighbour of all others
 	case kind.Has(run.Terminates) && (at+p.parameters().grace > p.Until || p.hungFor() > 0):
 		return false // it could not shut down in time
-	case changes(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changes)):
+	case changesVoters(step) && (slices.ContainsFunc(p.open, mayExit) || slices.ContainsFunc(p.Plan, changesVoters)):
 		// The member list is a file, so it needs a working disk. A second change could destroy the majority.
 		return false
 	case kind.Has(run.ErasesData|run.FlipsBits) && p.Nodes < 3:
@@ -285,8 +285,8 @@ func (p *Planner) mayEndRemoved(step Step) bool {
 	return (stops(step) || mayExit(step)) && slices.ContainsFunc(p.Plan, removes)
 }
 
-// changes reports whether a step changes who votes, at once or in consequence.
-func changes(s Step) bool {
+// changesVoters reports whether a step changes who votes, at once or in consequence.
+func changesVoters(s Step) bool {
 	kind := s.Fault.Kind
 	return kind.Family() == run.MembershipFamily || kind.Stays() || kind.Has(run.FreezesRecords)
 }

@@ -102,7 +102,7 @@ func TestPlansCutPortsAndSettleUnlistedNodes(t *testing.T) {
 		for _, step := range p.Finish(0) {
 			if step.Fault.Kind.Cuts() {
 				ports[step.Fault.Port] = true
-			} else if changes(step) {
+			} else if changesVoters(step) {
 				edits, sequel = append(edits, step), sequel+" "+string(step.Fault.Kind)
 				require.Equal(t, edits[0].Fault.On, step.Fault.On)
 			}

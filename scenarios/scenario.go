@@ -17,6 +17,7 @@ import (
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/changes"
 	"muster/model/nacosrelease"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -427,6 +428,14 @@ func (s Scenario) problems() []problem {
 	}
 	if field := s.Load.Variety.NeedsNacos2(); field != "" && slices.Contains(s.Profiles, Nacos1) {
 		complain("load.variety."+field, "variety.%s needs the profile %s; remove it, or %s", field, Nacos2, Nacos1)
+	}
+	if at := s.Load.Variety.ChangesAt; at > 0 && at+model.ChangesWithin >= s.Lasts {
+		complain("load.variety.changes_at", "load: the changes go on until %v, but the run lasts only %v",
+			at+model.ChangesWithin, s.Lasts)
+	}
+	if v := s.Load.Variety; v.ChangesAt > 0 && len(changes.Of(v)) == 0 {
+		complain("load.variety.changes_named", "load: no change has %q in its name; %s", v.ChangesNamed,
+			"a name has a protocol, a kind, a request, a field and a change, as in http-ephemeral-register-weight-zero")
 	}
 	if at := s.Load.Variety.CanaryAt; at > 0 && at >= s.Lasts {
 		complain("load.variety.canary_at", "load: the canaries start at %v, but the run lasts only %v", at, s.Lasts)

@@ -308,6 +308,9 @@ func (s Scenario) lastFault() time.Duration {
 func (s Scenario) lastEvent() time.Duration {
 	variety := s.Load.Variety
 	last := max(s.lastFault(), variety.CanaryAt, variety.QuietFrom+variety.QuietFor)
+	if variety.ChangesAt > 0 {
+		last = max(last, variety.ChangesAt+model.ChangesWithin)
+	}
 	for _, client := range s.Load.Scripted {
 		for _, action := range client.Actions {
 			last = max(last, action.At)

@@ -47,7 +47,7 @@ func Topics() []Topic {
 		{Name: "essentials", About: "the default of make test-conformance", has: func(s Scenario) bool {
 			return slices.Contains([]string{"leader-isolated", "leader-killed", "clock-skew", "clock-storm"}, s.Name)
 		}},
-		{Name: "families", About: "hundreds of short runs each", entries: familyEntries},
+		{Name: "families", About: "runs that are made by a rule", entries: familyEntries},
 		{Name: "applications", About: "the catalog for your own providers and consumers", entries: ApplicationCatalog},
 	}
 }

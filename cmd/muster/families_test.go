@@ -51,3 +51,25 @@ func TestWhatAFamilyCannotDoIsRefused(t *testing.T) {
 		require.Contains(t, strings.Join(strings.Fields(stderr), " "), want)
 	}
 }
+
+func TestAFailureNamesItsChange(t *testing.T) {
+	slow.Test(t, "it makes two runs")
+	file := filepath.Join(t.TempDir(), "changes.yaml")
+	require.NoError(t, os.WriteFile(file,
+		[]byte("load: {variety: {changes_at: 30s, changes_named: update-service, watchers: true}}\n"+
+			"cluster: {arguments: [--snapshot-every=8]}\nplan: [{at: 25s, for: 20s, kind: kill, on: n3}]\n"), 0o666))
+	withCode(t, exit.OK, "simulate", file, "--out", t.TempDir())
+	said := withCode(t, exit.Unexpected, "simulate", file, "--out", t.TempDir(),
+		"--defect", "registry/snapshotWithoutThreshold")
+	require.Contains(t, said, "http-persistent-update-service-")
+}
+
+func TestAChangeThatNeverSucceedsLeavesItsRunUndecided(t *testing.T) {
+	slow.Test(t, "it makes a run")
+	file := filepath.Join(t.TempDir(), "gone.yaml")
+	require.NoError(t, os.WriteFile(file,
+		[]byte("load: {variety: {changes_at: 30s, changes_named: http-persistent-register-weight-zero}}\n"+
+			"plan: [{at: 25s, kind: kill, on: n1}]\n"), 0o666))
+	said := withCode(t, exit.Failed, "simulate", file, "--out", t.TempDir())
+	require.Contains(t, strings.Join(strings.Fields(said), " "), "1 of 1 change did not succeed")
+}

@@ -51,6 +51,6 @@ func (f *simulateFlags) addAgainst(command *cobra.Command) {
 	}
 	command.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "with --against: how long to compare at most")
 	countFlag(command, &o.StopAfter, "stop-after", "", 1, "with --against: stop after this many regressions")
-	againstFlag(command, &o, []string{"verify", "trace", "trace-last", "checkpoints", "vary"},
+	againstFlag(command, &o, []string{"verify", "trace", "trace-last", "checkpoints", "vary", "all"},
 		[]string{"for", "stop-after"})
 }

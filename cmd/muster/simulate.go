@@ -18,8 +18,11 @@ const simulateHelp = `Runs the named scenarios, or the whole catalog, on simulat
 A SCENARIO is a name, a group, a YAML or JSON file, or a folder of such files; those after the word "except" are left
 out (see muster scenarios --help). The same build and seed give the same run, bit for bit; --verify checks that.
 
-The catalog ends with three families: every-place, every-message and every-pair. Each makes many short runs from what
-it sees the system do, stops after three failures, and keeps only those.
+The catalog has four families: every-place, every-message, every-pair and every-change. Each makes its own runs by a
+rule, stops after three failures, and keeps only those.
+
+In the whole catalog, the scenarios and the families take turns, and each distinct failure is printed as it occurs.
+After three of them, muster stops and names what it has not run, unless you give --all.
 
 Each run leaves a folder OUT/SCENARIO-seedN. OUT also gets an index page and a JUnit file for all its runs, including
 earlier ones. Options that change what is tested add a word to the folder's name, as in SCENARIO-grpc-seedN or
@@ -87,7 +90,7 @@ func newSimulateCommand() *cobra.Command {
 	var r runner.Runner
 	var axes variation.Axes
 	var level string
-	var alone, probe bool
+	var all, alone, probe bool
 	command := &cobra.Command{
 		Use:         "simulate [SCENARIO...]",
 		Short:       "Run scenarios on simulated machines, and judge them",
@@ -150,7 +153,10 @@ func newSimulateCommand() *cobra.Command {
 			r.Share = !alone
 			b := newBatch(command, r)
 			b.Resume = !f.again && !r.Verify && !r.Checkpoints
-			b.NamesUnrunCode = len(names) == 0 || names[0] == source.Except
+			b.IsCatalog = len(names) == 0 || names[0] == source.Except
+			if !all && !command.Flags().Changed("vary") {
+				b.MaxFailures = simulate.EnoughFailures
+			}
 			return b.Report(command.Context(), f.out, jobs)
 		},
 	}
@@ -163,6 +169,7 @@ func newSimulateCommand() *cobra.Command {
 	systemFlags(command, &f.spec)
 	varyFlag(command, &axes)
 	flags.BoolVar(&r.Verify, "verify", false, "simulate each run twice and report the first difference")
+	flags.BoolVar(&all, "all", false, "run the whole catalog, however many failures it finds")
 	flags.BoolVar(&f.again, "again", false, "repeat runs that are already finished")
 	flags.StringVar(&level, "trace", trace.Normal.String(),
 		"trace `level`: "+trace.LevelNames()+"; full adds packets, wake-ups and disk changes, and is compressed")

@@ -60,6 +60,8 @@ type tallier struct {
 	// done and all are simulated times, for the progress.
 	done, all time.Duration
 	err       error
+	// isHalted is set once Runner.afterTrial has stopped the family.
+	isHalted bool
 }
 
 // family runs the trials of a family in memory, and then makes the worst again in the job's folder. So the result fails
@@ -90,6 +92,10 @@ func (e expansion) tally(ctx context.Context, j scenarios.Job) Result {
 	if err := ctx.Err(); err != nil {
 		return Result{Job: j, Err: err}
 	}
+	hasFailed := func(o outcome) bool { return severityOf(o.Result) >= onlyAsserted }
+	if t.isHalted && !slices.ContainsFunc(t.kept, hasFailed) { // the next command would take it for finished
+		return Result{}
+	}
 	slices.SortStableFunc(t.kept, func(a, b outcome) int {
 		return cmp.Compare(severityOf(b.Result), severityOf(a.Result))
 	})
@@ -106,12 +112,22 @@ func (t *tallier) try(ctx context.Context, e expansion, j scenarios.Job, trials 
 		t.all += planned.Scenario.Lasts
 		t.atPlaces(planned, func(p *run.Place) { p.Trials++ })
 	}
-	isEnough := func() bool { return t.failures == maxFailures || t.err != nil }
-	for o := range e.run(ctx, trials, isEnough) {
+	limit := maxFailures
+	if e.OneFailure {
+		limit = 1
+	}
+	isEnough := func() bool { return t.failures == limit || t.err != nil || t.isHalted }
+	wanted, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for o := range e.run(wanted, trials, isEnough) {
 		if isEnough() { // the result must not depend on how many workers had started a trial
 			continue
 		}
 		t.count(o)
+		t.isHalted = e.afterTrial != nil && !e.afterTrial(o.Result)
+		if isEnough() {
+			cancel()
+		}
 		if !o.isBranch {
 			members = append(members, o)
 		}

@@ -34,10 +34,17 @@ type Runner struct {
 	Verify bool
 	// Checkpoints saves checkpoints in each run folder. It excludes Share.
 	Checkpoints bool
+	// OneFailure stops a family at its first failed trial, so that its folder is there at once.
+	OneFailure bool
 	// Parent, if not nil, is the run from which all jobs are forked. System is then unused.
 	Parent *Parent
 	// Done, if not nil, is called as soon as a run is judged, on the goroutine that made it. It may set Result.Err.
 	Done func(context.Context, *Result)
+
+	// slots and afterTrial are set by Interleaved. A family passes each trial to afterTrial, and stops if that returns
+	// false.
+	slots      chan struct{}
+	afterTrial func(Result) bool
 }
 
 // One runs and judges one job. A finished run in its folder is replaced only by another finished run. A live run cannot
@@ -115,10 +122,13 @@ func (r Runner) All(ctx context.Context, jobs []scenarios.Job) ([]Result, error)
 
 // Groups joins the jobs that share a prefix, if Share is set. The groups are small enough to keep all workers busy.
 func (r Runner) Groups(jobs []scenarios.Job) []execution.Group {
-	largest := 1
 	workers := max(r.Jobs, 1)
-	if r.Share && !r.Checkpoints {
-		largest = (len(jobs) + workers - 1) / workers
+	return r.groupsOf(jobs, (len(jobs)+workers-1)/workers)
+}
+
+func (r Runner) groupsOf(jobs []scenarios.Job, largest int) []execution.Group {
+	if !r.Share || r.Checkpoints {
+		largest = 1
 	}
 	return execution.Groups(jobs, largest)
 }

@@ -165,6 +165,9 @@ func (e expansion) run(ctx context.Context, trials []trial, isEnough func() bool
 			}
 		}
 	}
+	if e.family.IsHeavy { // waiting trials would keep the workers from other families
+		return pool.Ordered(ctx, e.Jobs, 1, starts, e.finish)
+	}
 	return pool.Ordered(ctx, e.Jobs, ahead, starts, e.finish)
 }
 
@@ -177,6 +180,7 @@ type started struct {
 
 // finish runs a trial to its end, and judges it.
 func (e expansion) finish(ctx context.Context, s started) outcome {
+	defer e.takeSlot()()
 	running, err := s.fork, s.err
 	surveys := !s.isBranch && e.family.Branches != nil
 	if !s.isBranch {

@@ -29,7 +29,7 @@ type Tally struct {
 	Members string `json:"members"`
 	// Runs counts the trials that were made.
 	Runs int `json:"runs"`
-	// Stopped is set if the family ended early, after several failures.
+	// Stopped is set if the family ended early, after its failures.
 	Stopped bool `json:"stopped,omitempty"`
 	// Inapplicable counts the members that the system cannot run.
 	Inapplicable int `json:"inapplicable,omitempty"`
@@ -81,8 +81,11 @@ func (t Tally) String() string {
 	if t.FailedSurveys > 0 {
 		text += "; not counted: those of " + words.Counted(t.FailedSurveys, "survey") + " that did not pass"
 	}
-	if t.Stopped {
+	switch {
+	case t.Stopped && len(t.Failures) > 1:
 		text += "; stopped after several failures"
+	case t.Stopped:
+		text += "; stopped after a failure"
 	}
 	return text
 }

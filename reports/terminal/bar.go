@@ -90,6 +90,13 @@ func (b *Bar) Finished(name, outcome string, passed bool) {
 	b.move()
 }
 
+// Announce prints a paragraph at once.
+func (b *Bar) Announce(text string) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	fmt.Fprint(b.lines, words.Paragraph(text))
+}
+
 // Close removes the bar, or ends the periodic lines.
 func (b *Bar) Close() {
 	if b.bar == nil {

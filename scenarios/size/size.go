@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/changes"
 )
 
 // Run is what the cost of a run depends on.
@@ -104,7 +105,7 @@ const providerInstances = 3
 func Clients(l model.Load) int {
 	v := l.Variety
 	return l.EphemeralClients + l.PersistentClients + l.Subscribers + l.Servers +
-		v.Providers + v.Consumers + v.Operators + v.Rivals + v.Batchers
+		v.Providers + v.Consumers + v.Operators + v.Rivals + v.Batchers + len(changes.Of(v))
 }
 
 // times returns how often something happens in a span. It is 0 if either time is not positive.
@@ -128,7 +129,7 @@ func (r Run) Calls() Sources {
 	for _, client := range l.Scripted {
 		scripted[client.Service] = true
 	}
-	observed := max(1, l.EphemeralServices+l.PersistentServices+len(scripted))
+	observed := max(1, l.EphemeralServices+l.PersistentServices+len(scripted)+len(changes.Of(variety)))
 	calls := Sources{
 		{"load.operations_per_second", r.operations()},
 		{"load.heartbeat_interval", float64(l.EphemeralInstances()+variety.Providers) * times(running, l.BeatInterval)},

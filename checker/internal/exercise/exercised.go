@@ -106,6 +106,7 @@ func shortfallsOf(in history.Input) (shortfalls []shortfall) {
 			report(verdict.CauseNothingToJudge, string(kind), end, "%s succeeded, fewer than %d", what, needed)
 		}
 	}
+	shortfalls = append(shortfalls, unmadeChanges(in)...)
 	required := idleSteps(in)
 	for _, s := range required {
 		shortfalls = append(shortfalls, noEffect(s))

@@ -85,7 +85,7 @@ func (c *comparison) changedFirst(screened []*candidate, other *queue) *mixed {
 	m.add(c.guide(catalog), scenariosShare)
 	for _, family := range scenarios.Families() {
 		share := familyShare
-		if slices.ContainsFunc(ofFamily[family.Name], isOnDisk) {
+		if family.IsHeavy || slices.ContainsFunc(ofFamily[family.Name], isOnDisk) {
 			share = unchangedPlacesShare
 		}
 		m.add(c.guide(ofFamily[family.Name]), share)

@@ -23,6 +23,7 @@ import (
 	"muster/model/words"
 	"muster/reports/brief"
 	"muster/scenarios"
+	"muster/scenarios/size"
 )
 
 // Request holds the options of muster shrink.
@@ -153,9 +154,7 @@ func sameFailure(a, b verdict.Verdict) bool {
 
 // sizeOf describes a scenario's size.
 func sizeOf(s scenarios.Scenario) string {
-	v := s.Load.Variety
-	clients := s.Load.EphemeralClients + s.Load.PersistentClients + s.Load.Subscribers + s.Load.Servers +
-		len(s.Load.Scripted) + v.Providers + v.Consumers + v.Operators + v.Rivals + v.Batchers
+	clients := size.Clients(s.Load) + len(s.Load.Scripted)
 	faults, sites := len(s.Load.Silences)+len(s.Load.Outages), 0
 	for _, step := range s.Plan {
 		if step.Fault.Kind.Has(run.Preempts) {

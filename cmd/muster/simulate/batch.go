@@ -41,9 +41,12 @@ type Batch struct {
 	// IsOpenEnded is set for a run that lasts until the user ends it, in a folder that no other command would choose.
 	// It gets no estimate, and other commands do not wait for it.
 	IsOpenEnded bool
-	// NamesUnrunCode ends the report with the largest parts of the user's server that no run has reached. That says
-	// something only of a whole catalog, so a batch that is resumed or stopped leaves it out.
-	NamesUnrunCode bool
+	// IsCatalog is set for a whole catalog. The likeliest failures then come first, and each is announced at once. If
+	// the batch is neither resumed nor stopped, its report ends with the largest parts of the user's server that no run
+	// has reached.
+	IsCatalog bool
+	// MaxFailures, if not 0, is the number of distinct failures after which a whole catalog stops.
+	MaxFailures int
 	// Verbose also prints each verdict with its counts, and the figures that objectives can limit.
 	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
@@ -54,7 +57,7 @@ type Batch struct {
 const runsPerFamily = 50
 
 // Run runs jobs with a progress display, and writes the report of each. It returns the results of the jobs that it has
-// started, and an error if it stopped for a full disk or because of Halts.
+// started, and an error if it stopped for a full disk, or because of Halts or MaxFailures.
 func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.Result, stopped error) {
 	passes := 1
 	if b.Runner.Verify {
@@ -77,7 +80,7 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 	}
 	for group := range b.groups(jobs) {
 		var some []runner.Result
-		some, stopped = b.Runner.All(ctx, group)
+		some, stopped = b.runGroup(ctx, group, bar)
 		results = append(results, some...)
 		isLast := len(results) == len(jobs) || ctx.Err() != nil
 		if stopped == nil && b.Halts != nil && !isLast {
@@ -95,6 +98,21 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 		}
 	}
 	return results, stopped
+}
+
+func (b Batch) runGroup(ctx context.Context, jobs []scenarios.Job, bar *terminal.Bar) ([]runner.Result, error) {
+	if !b.IsCatalog {
+		return b.Runner.All(ctx, jobs)
+	}
+	jobs = slices.Clone(jobs)
+	scenarios.SortLikeliestFirst(jobs)
+	watch := failureWatch{limit: b.MaxFailures, announce: bar.Announce}
+	b.Runner.OneFailure = b.MaxFailures > 0
+	results, err := b.Runner.Interleaved(ctx, jobs, watch.observe)
+	if err == nil && watch.hasEnough() && len(results) < len(jobs) {
+		err = stoppedEarly{len(watch.seen)}
+	}
+	return results, err
 }
 
 // groups returns the jobs in groups, each of which ends before the next begins.
@@ -128,7 +146,7 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 		}
 	}
 	unrun := func() []run.Omission { return nil }
-	if b.NamesUnrunCode && len(finished) == 0 {
+	if b.IsCatalog && len(finished) == 0 {
 		if watched, err := b.watchCode(ctx); err == nil {
 			unrun = watched
 		} else { // the runs matter more
@@ -165,8 +183,15 @@ func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) err
 	}
 	judged, unread := reports.ReadResults(folders)
 	notRun := b.notRun(judged)
+	var spared []run.Omission
+	if early, isEarly := errors.AsType[stoppedEarly](stopped); isEarly {
+		spared = early.omissions(jobs, finished)
+		notRun = append(notRun, spared...)
+		stopped = nil
+	}
 	unrecorded := b.recordNotRun(out, jobs, finished, slices.Concat(notRun, untested, troubles)...)
 	shown, err := b.show(context.WithoutCancel(ctx), out, judged, unread, notRun)
+	fmt.Fprint(b.Stdout, describeSpared(spared))
 	for _, o := range untested {
 		fmt.Fprint(b.Stdout, words.Paragraph(o.What+": "+o.Why))
 	}
@@ -269,7 +294,7 @@ func (b Batch) show(
 		if !reports.OneScreen(results) {
 			fmt.Fprintln(b.Stdout, page)
 		}
-		err = b.writeConformance(out, results)
+		err = b.writeConformance(out, results, notRun)
 	}
 	fmt.Fprint(b.Stdout, answers)
 	return code, err

@@ -17,7 +17,7 @@ import (
 // writeConformance writes the conformance report of a batch on a registry, and prints its path. It covers only the
 // batch's runs of the catalog, because earlier runs in out may have tested other sources or promises. A single scenario
 // gets none, so that repeating one run does not replace the report of the whole catalog.
-func (b Batch) writeConformance(out string, results []reports.Result) error {
+func (b Batch) writeConformance(out string, results []reports.Result, notRun []run.Omission) error {
 	on := b.Runner.System
 	if on == nil || on.Server.ID == "" {
 		return nil
@@ -31,7 +31,7 @@ func (b Batch) writeConformance(out string, results []reports.Result) error {
 		return nil
 	}
 	name := cmp.Or(on.Spec.Node, strings.Replace(on.Server.ID, "@", " ", 1)) + ", " + results[0].Run.Stage
-	if err := WriteConformance(out, []reports.Tested{{Name: name, Results: results, NotRun: on.NotRun}}); err != nil {
+	if err := WriteConformance(out, []reports.Tested{{Name: name, Results: results, NotRun: notRun}}); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintln(b.Stdout, filepath.Join(out, reports.ConformanceFile))

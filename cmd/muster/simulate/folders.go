@@ -96,8 +96,8 @@ func InCatalog(s scenarios.Scenario) bool {
 
 // IsTrial reports whether a scenario is one run of a family.
 func IsTrial(s scenarios.Scenario) bool {
-	isItsFamily := func(f scenarios.Family) bool { return f.Name == s.Name }
-	return len(s.Plan) > 0 && slices.ContainsFunc(scenarios.Families(), isItsFamily)
+	isTrialOf := func(f scenarios.Family) bool { return f.Name == s.Name && !f.HasEntry(s) }
+	return slices.ContainsFunc(scenarios.Families(), isTrialOf)
 }
 
 // EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's
@@ -221,7 +221,11 @@ func (b Batch) recordNotRun(
 		for _, group := range j.Scenario.Groups {
 			asked[group] = true
 		}
-		if _, isFinished := finished[j.String()]; !isFinished && !slices.Contains(notRun, missing) {
+		isExplained := func(o run.Omission) bool {
+			wasLeftOut := o.What == missing.What && o.Kind == run.NotRun
+			return o == missing || wasLeftOut
+		}
+		if _, isFinished := finished[j.String()]; !isFinished && !slices.ContainsFunc(notRun, isExplained) {
 			notRun = append(notRun, missing)
 		}
 	}

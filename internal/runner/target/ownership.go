@@ -96,7 +96,7 @@ func CheckOwnership(load model.Load) error {
 	case variety.AddsClients():
 		return refuse("the clients that load.variety adds can change other namespaces and the cluster's settings; " +
 			"run without --target, or remove providers, consumers, operators, rivals, batchers, sparse, watchers, " +
-			"maintenance and administration")
+			"maintenance, administration and changes_at")
 	}
 	if err := checkName("load.prefix", load.Prefix); err != nil {
 		return err

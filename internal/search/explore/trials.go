@@ -27,7 +27,8 @@ import (
 func (s Space) Families() (families []scenarios.Family) {
 	hasOtherCases := s.onlyStore() || s.Applications != nil || s.Preempting == scenarios.PreemptAll
 	for _, f := range scenarios.Families() {
-		isExcluded := len(s.Only) > 0 && !slices.Contains(s.Only, f.Name)
+		needsNaming := len(s.Only) > 0 || f.IsHeavy
+		isExcluded := needsNaming && !slices.Contains(s.Only, f.Name)
 		if hasOtherCases || isExcluded || fit.Skips(s.system(), f.Entry()) != "" {
 			continue
 		}

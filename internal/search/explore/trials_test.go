@@ -20,7 +20,7 @@ func TestASearchRunsAndVariesTheTrialsOfEachFamily(t *testing.T) {
 	first := slices.IndexFunc(usualCycle, func(t turn) bool { return t.kind == trialRound })
 	require.NotNil(t, s.planned(first).trial)
 	require.Empty(t, s.trials.passes, "planning makes no survey")
-	for number, family := range scenarios.Families() {
+	for number, family := range s.trials.families {
 		entries, err := s.run(t.Context(), round{trial: &number})
 		require.NoError(t, err)
 		parent := entries[0]

@@ -22,8 +22,8 @@ func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario
 // loadPart is a kind of client or a feature of a load, as the function that removes it.
 type loadPart func(*model.Load)
 
-// notParts are the fields that cannot be cleared alone. The first three limit a load, so that would enlarge it.
-var notParts = []string{"Basic", "EphemeralOnly", "NoProgress", "QuietFrom", "QuietFor"}
+// notParts are the fields that cannot be cleared alone. The first four limit a load, so that would enlarge it.
+var notParts = []string{"Basic", "EphemeralOnly", "NoProgress", "ChangesNamed", "ChangesAt", "QuietFrom", "QuietFor"}
 
 // partsOf returns the parts that a scenario's load has. A part follows those that it needs.
 func partsOf(s scenarios.Scenario) []loadPart {
@@ -36,6 +36,7 @@ func partsOf(s scenarios.Scenario) []loadPart {
 		func(l *model.Load) { l.CompactInterval = 0 },
 		func(l *model.Load) { l.Etcd.NewLeases = false },
 		func(l *model.Load) { l.Variety.QuietFrom, l.Variety.QuietFor = 0, 0 },
+		func(l *model.Load) { l.Variety.ChangesAt, l.Variety.ChangesNamed = 0, "" },
 	}
 	for _, group := range []string{"StoreFeatures", "Variety"} {
 		for field := range reflect.ValueOf(s.Load).FieldByName(group).Fields() {

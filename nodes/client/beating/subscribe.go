@@ -243,7 +243,8 @@ func (c *Client) pushed(datagram []byte, from net.Addr) (ack []byte, err error) 
 	host = cmp.Or(c.dialed[host], host)
 	var keys []subscriptionKey
 	for w := range c.subscriptions {
-		if w.service.GroupedName() == push.name && w.clusters == push.clusters {
+		mayMatch := strings.HasSuffix(push.name, w.service.Name) // without building the name of each subscription
+		if mayMatch && w.service.GroupedName() == push.name && w.clusters == push.clusters {
 			keys = append(keys, w)
 		}
 	}

@@ -38,6 +38,16 @@ func (a *auditor) work(ctx context.Context) {
 	}
 }
 
+// audit reads the names in the scope of some services, and the settings of those that exist.
+func (a *auditor) audit(ctx context.Context, services []model.Service) {
+	names, _ := listServices(ctx, a.Worker, services[0], false)
+	for _, service := range services {
+		if slices.Contains(names, service.Name) && !a.describe(ctx, service) {
+			return
+		}
+	}
+}
+
 // describe reads the settings of a service. It reports whether the node answered at all.
 func (a *auditor) describe(ctx context.Context, service model.Service) bool {
 	complete := a.Invoke(a.Preferred, model.Record{Call: model.DescribeService, Service: service})

@@ -50,6 +50,9 @@ func (r *roster) joinAll() {
 	persistent = slices.Concat(persistent, probed, r.joinSparseWriter())
 	r.joinWatchers(ephemeral, persistent)
 	r.joinScripts()
+	changedEphemeral, changedPersistent := r.joinChangers()
+	ephemeral = append(ephemeral, changedEphemeral...)
+	persistent = append(persistent, changedPersistent...)
 	steadyEphemeral, steadyPersistent := r.joinSteady()
 	if r.Load.ObserveInterval > 0 {
 		r.joinObservers(slices.Concat(ephemeral, steadyEphemeral), slices.Concat(persistent, steadyPersistent))

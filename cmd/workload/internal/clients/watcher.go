@@ -21,11 +21,15 @@ type watcher struct {
 	services []sharedService
 }
 
-// joinWatchers creates a watcher for each namespace and node, if the load has watchers.
+// joinWatchers adds the watchers of some services, if the load has any.
 func (r *roster) joinWatchers(ephemeral, persistent []model.Service) {
-	if !r.Load.Variety.Watchers {
-		return
+	if r.Load.Variety.Watchers {
+		r.joinWatchersOf(ephemeral, persistent, "watcher-")
 	}
+}
+
+// joinWatchersOf adds a watcher for each namespace and node. Its name is a number after the prefix.
+func (r *roster) joinWatchersOf(ephemeral, persistent []model.Service, prefix string) {
 	byNamespace := map[string][]sharedService{}
 	for i, service := range slices.Concat(ephemeral, persistent) {
 		watched := sharedService{Service: service, ephemeral: i < len(ephemeral)}
@@ -33,8 +37,7 @@ func (r *roster) joinWatchers(ephemeral, persistent []model.Service) {
 	}
 	for i, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		for node := range r.Cluster.Nodes {
-			name := fmt.Sprintf("watcher-%d", i*len(r.Cluster.Nodes)+node+1)
-			r.join(name, node, func(w *worker.Worker) (actor, error) {
+			r.join(fmt.Sprint(prefix, i*len(r.Cluster.Nodes)+node+1), node, func(w *worker.Worker) (actor, error) {
 				return &watcher{w, r.Load, byNamespace[namespace]}, nil
 			})
 		}

@@ -34,6 +34,7 @@ const (
 	Visitors          Network = 12
 	Mortals           Network = 13
 	RoamingClients    Network = 14
+	Changers          Network = 15
 )
 
 // Address returns a unique IP address for a client. Client 1 gets 10.NETWORK.0.1. Consecutive addresses have different

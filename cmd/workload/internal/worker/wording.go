@@ -12,7 +12,7 @@ import (
 
 // wordingOf returns the wording of the client with a name.
 func (c Config) wordingOf(name string) protocol.Wording {
-	if !c.Load.Variety.Omissions {
+	if !c.Load.Variety.Omissions && !c.OmitsDefaults {
 		return protocol.Wording{}
 	}
 	var mu sync.Mutex // redos and polls have goroutines of their own
@@ -20,7 +20,7 @@ func (c Config) wordingOf(name string) protocol.Wording {
 	toss := func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return random.IntN(2) == 0
+		return c.OmitsDefaults || random.IntN(2) == 0
 	}
 	readsForms := c.Load.Variety.NeedsNacos2() != "" // only such a load is sure not to meet Nacos 1.x
 	return protocol.Wording{

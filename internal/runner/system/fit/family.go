@@ -80,7 +80,7 @@ func definitionOf(members []scenarios.Trial) string {
 func skipsFamily(d system.Description, f scenarios.Family) (why string) {
 	switch {
 	case !d.Placement.IsSimulated():
-		return "a family has hundreds of runs, and needs simulated machines"
+		return "a family has many runs, and needs simulated machines"
 	case d.Clients.Applications.Any():
 		return "a family tests the registry, and not applications"
 	}

@@ -45,6 +45,8 @@ func withoutExtras(d system.Description, s scenarios.Scenario) (scenarios.Scenar
 	load.Servers = 0
 	load.Outages = nil
 	load.Variety.Batchers = 0
+	load.Variety.Maintenance = 0
+	load.Variety.Administration = false
 	if !d.Design.Persistent {
 		load.Variety.Rivals = 0
 	}

@@ -11,7 +11,7 @@ import (
 func fitVariety(v model.Variety, design registries.Promises) model.Variety {
 	kept := model.Variety{
 		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
-		SmallChanges: v.SmallChanges,
+		SmallChanges: v.SmallChanges, ChangesAt: v.ChangesAt, ChangesNamed: v.ChangesNamed,
 	}
 	kept.Lapses = v.Lapses && !design.Preserves // otherwise each node decides when it removes a silent instance
 	if !design.NoWatch {
@@ -25,7 +25,8 @@ func fitVariety(v model.Variety, design registries.Promises) model.Variety {
 		kept.Roaming, kept.Repeats = v.Roaming, v.Repeats
 	}
 	kept.Basic = v.Basic || kept.AddsClients() || kept.Ballast || kept.CanaryAt > 0
-	kept.EphemeralOnly = kept.Shares() && (v.EphemeralOnly || !design.Persistent)
+	hasBothKinds := kept.Shares() || kept.ChangesAt > 0
+	kept.EphemeralOnly = hasBothKinds && (v.EphemeralOnly || !design.Persistent)
 	return kept
 }
 

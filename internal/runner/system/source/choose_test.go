@@ -28,7 +28,7 @@ func TestGroupsAndExceptions(t *testing.T) {
 	for words, want := range map[string]string{
 		"clocks":                                "clock-skew clock-storm drift-then-partition standing-skew",
 		"standing-skew clocks except failover":  "standing-skew clock-skew clock-storm",
-		"calm families except every-pair split": "calm every-place every-message",
+		"calm families except every-pair split": "calm every-place every-message every-change",
 		"members":                               "mine", // a folder of scenarios comes first
 		"calm members except mine":              "calm",
 	} {
