@@ -156,7 +156,8 @@ func (f Fault) mayHide(later Fault) bool {
 // lastTime returns the time of the last step.
 func (p Plan) lastTime() time.Duration { return p[len(p)-1].At }
 
-// pairMembers returns a trial for each pair, and for each long fault. Those whose sorts differ most come first.
+// pairMembers returns a trial for each pair, for each long fault, and for each sort beside changes of the members.
+// Those whose sorts differ most come first.
 func pairMembers() (all []Trial) {
 	sorts := faultSorts()
 	for distance := len(sorts) - 1; distance >= 0; distance-- {
@@ -172,7 +173,11 @@ func pairMembers() (all []Trial) {
 			}
 		}
 	}
-	return slices.Concat(all[:len(all)/2], long, all[len(all)/2:])
+	var ofMembers []Trial
+	for turn, sort := range slices.Backward(sorts) {
+		ofMembers = append(ofMembers, memberTrial(sort, turn))
+	}
+	return slices.Concat(all[:len(all)/4], ofMembers, all[len(all)/4:len(all)/2], long, all[len(all)/2:])
 }
 
 // pairTrial returns the trial of a pair. A sort that meets itself also meets all features of the registry, and must

@@ -27,6 +27,7 @@ func TestEveryPairOfSortsHasOneValidMember(t *testing.T) {
 		require.True(t, slices.ContainsFunc(pairMembers(), func(trial Trial) bool {
 			return strings.HasPrefix(trial.Places[0], first.name+" (")
 		}), "%s never outlasts the timers", first.name)
+		require.Equal(t, 1, tried[first.name+", and a member that is added, replaced and removed"])
 		for _, second := range sorts[i+1:] {
 			require.Equal(t, 1, tried[first.name+" and "+second.name])
 		}

@@ -36,9 +36,9 @@ func TestPairsLoseOnlyTheClientsThatASystemCannotServe(t *testing.T) {
 	for _, name := range []string{"etcd", "consul", "nats"} {
 		members := pairsFor(t, registry(t, name))
 		isRejoin := func(m fit.Member) bool { return strings.Contains(m.Places[0], "a rejoin") }
-		want := own
+		want := slices.DeleteFunc(slices.Clone(own), func(m fit.Member) bool { return m.Scenario.Cluster.Spares > 0 })
 		if name == "etcd" { // it refuses a member without data
-			want = slices.DeleteFunc(slices.Clone(own), isRejoin)
+			want = slices.DeleteFunc(want, isRejoin)
 		}
 		require.Len(t, members, len(want), name)
 		var omitted []string

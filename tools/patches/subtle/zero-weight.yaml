@@ -1,0 +1,4 @@
+load:
+  ephemeral_clients: 2
+  variety: {providers: 4, extremes: true}
+lasts: 90s
