@@ -3,6 +3,7 @@ package registry_test
 import (
 	"bytes"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -143,6 +144,32 @@ func TestASnapshotWithoutAnOverrideChangesTheView(t *testing.T) {
 		require.NoError(t, r.RestorePersistent(bytes.NewReader(empty)))
 		time.Sleep(2 * registry.ViewDelay)
 		require.Equal(t, instance().Weight, r.View(orders).Hosts[0].Weight)
+	})
+}
+
+func TestASnapshotPushesOnlyWhatItChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := registry.New(registry.Options{Self: nodeA})
+		var pushes atomic.Int64
+		r.OnView(func(*registry.View, []registry.Subscriber) { pushes.Add(1) })
+		pushesOf := func(state []byte) int64 {
+			time.Sleep(2 * registry.ViewDelay)
+			pushes.Store(0)
+			require.NoError(t, r.RestorePersistent(bytes.NewReader(state)))
+			time.Sleep(2 * registry.ViewDelay)
+			return pushes.Load()
+		}
+		r.Connect(connection())
+		require.NoError(t, r.Subscribe(connected, registry.Subscription{Service: orders}))
+		metadata := registry.NewServiceMetadata(false)
+		apply(t, r, registry.Command{Kind: registry.CreateService, Service: orders, ServiceMetadata: &metadata})
+		apply(t, r, registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: new(at("10.1.0.1"))})
+		one := snapshot(t, r)
+		apply(t, r, registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: new(at("10.1.0.2"))})
+		require.Zero(t, pushesOf(snapshot(t, r)))
+		require.Len(t, r.View(orders).Hosts, 2)
+		require.EqualValues(t, 1, pushesOf(one))
+		require.Len(t, r.View(orders).Hosts, 1)
 	})
 }
 
