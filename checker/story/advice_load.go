@@ -118,6 +118,13 @@ func searchable(a Adviser) Advice {
 	if a.Bounds.Linearize < a.DefaultLinearize {
 		return Advice{Edits: []Edit{setTo("bounds.linearize", a.DefaultLinearize)}}
 	}
+	if calls := a.Load.SteadyCalls; a.Subject == verdict.OfSteadyCalls { // they pile up while a node does not answer
+		return Advice{Edits: []Edit{
+			setTo("load.steady_calls.interval", 4*calls.Interval),
+			setTo("load.steady_calls.roaming_interval", 4*cmp.Or(calls.RoamingInterval, calls.Interval)),
+			setTo("load.steady_calls.hold", 2*calls.Hold),
+		}}
+	}
 	if a.Load.PersistentServices < a.Load.PersistentClients {
 		return Advice{Edits: []Edit{setTo("load.persistent_services", 2*a.Load.PersistentServices)}}
 	}

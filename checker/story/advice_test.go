@@ -52,6 +52,19 @@ func TestAdviceOnAnUntriedRecoveryNeverLowersATime(t *testing.T) {
 	}
 }
 
+func TestAdviceSlowsTheSteadyCallsIfTheyHaveTooManyOrders(t *testing.T) {
+	a := story.Adviser{
+		Property: verdict.Linearizable, Cause: verdict.CauseTooManyOrders, Subject: verdict.OfSteadyCalls,
+		End: time.Minute,
+		Load: model.Load{
+			PersistentClients: 4, OperationsPerSecond: 10, ReadShare: 0.5,
+			SteadyCalls: model.SteadyCalls{Interval: time.Second, Hold: 6 * time.Second},
+		},
+	}
+	assert.Equal(t, "; to decide it, set load.steady_calls.interval to 4s, set load.steady_calls.roaming_interval "+
+		"to 4s and set load.steady_calls.hold to 12s", a.Advise().String())
+}
+
 func TestAdviceSaysSoIfAValueIsAtItsLimit(t *testing.T) {
 	for name, a := range map[string]story.Adviser{
 		"a rate of 0": {Property: verdict.Linearizable, Cause: verdict.CauseTooManyOrders},

@@ -79,6 +79,7 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 	var found []wrongList
 	operations, wrong, wrongLists := 0, []string{}, 0
 	var exhausted []string
+	subject := "" // of an undecided verdict
 	for _, service := range persistent.Services() {
 		steps := stepsOf(persistent, service, c.judged)
 		operations += len(steps)
@@ -90,6 +91,9 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 			found = append(found, evidence...)
 		case linearizability.GaveUp:
 			exhausted = append(exhausted, service.String())
+			if service.IsSteady() {
+				subject = verdict.OfSteadyCalls
+			}
 		}
 	}
 	of := fmt.Sprintf("%s on %s", words.Counted(operations, "operation"),
@@ -106,9 +110,9 @@ func (c serviceOrder) check(ctx context.Context, in history.Input) verdict.Verdi
 		return conclude.Violated(result, verdict.CauseNoOrder, "of %s, no order explains %s of %s",
 			of, atLeast(wrongLists, "list"), strings.Join(wrong, ", "))
 	case len(exhausted) > 0:
-		return conclude.Undecided(result, verdict.CauseTooManyOrders,
+		return conclude.About(conclude.Undecided(result, verdict.CauseTooManyOrders,
 			"of %s, those on %s have too many possible orders to search",
-			of, strings.Join(exhausted, ", "))
+			of, strings.Join(exhausted, ", ")), subject)
 	}
 	result = conclude.Holds(result, "%s, including %s, have an order that explains every list", of,
 		words.Counted(lists, c.needed))
