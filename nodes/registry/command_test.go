@@ -170,6 +170,13 @@ func TestASnapshotPushesOnlyWhatItChanges(t *testing.T) {
 		require.Len(t, r.View(orders).Hosts, 2)
 		require.EqualValues(t, 1, pushesOf(one))
 		require.Len(t, r.View(orders).Hosts, 1)
+
+		off := registry.DefaultSwitches()
+		off.PushEnabled = false
+		apply(t, r, registry.Command{Kind: registry.RegisterPersistent, Service: orders, Instance: new(at("10.1.0.2"))})
+		two := snapshot(t, r)
+		apply(t, r, registry.Command{Kind: registry.SetSwitches, Switches: &off})
+		require.EqualValues(t, 1, pushesOf(two), "the push that was held while pushing was off")
 	})
 }
 
