@@ -91,7 +91,7 @@ BASELINE       := build/baseline.json
 BASELINE_SEEDS := 20
 baseline: build/muster ## write a baseline for muster compare (SCENARIO=split BASELINE=build/baseline.json)
 	rm -rf build/baseline
-	build/muster simulate $(SCENARIO) --failover-probe --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline $(jobs)
+	build/muster simulate $(SCENARIO) --all --failover-probe --seed 1 --seeds $(BASELINE_SEEDS) --out build/baseline $(jobs)
 	build/muster compare --write $(BASELINE) build/baseline
 
 conformance: $(if $(TARGET),build/muster,$(fast)) ## replay the Nacos recordings against the node, simulated and live (or TARGET=ip:port,ip:port,ip:port)

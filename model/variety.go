@@ -258,7 +258,7 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"changes_at", v.ChangesAt, v.ChangesAt == 0 || v.ChangesAt >= l.WarmUp+ChangesWithin,
 			fmt.Sprintf("be 0, or at least %v, which is %v after warm_up", l.WarmUp+ChangesWithin, ChangesWithin)},
 		{"changes_at", v.ChangesAt, v.ChangesAt == 0 || l.Protocol != GRPC,
-			"be 0 with the protocol grpc, which the changes need not ask for"},
+			"be 0 with the protocol grpc; the changes use both protocols anyway"},
 		{"changes_named", v.ChangesNamed, v.ChangesNamed == "" || v.ChangesAt != 0, "come with changes_at"},
 		{"rival_pace", v.RivalPace, v.RivalPace == 0 || v.RivalPace >= fastestPace, "be 0 or at least 10ms"},
 		{"maintenance", v.Maintenance, v.Maintenance == 0 || v.Maintenance >= fastestPace, "be 0 or at least 10ms"},

@@ -124,7 +124,9 @@ func (t *tallier) try(ctx context.Context, e expansion, j scenarios.Job, trials 
 			continue
 		}
 		t.count(o)
-		t.isHalted = e.afterTrial != nil && !e.afterTrial(o.Result)
+		if !isEnough() && e.afterTrial != nil { // the last failure gets its folder first
+			t.isHalted = !e.afterTrial(o.Result)
+		}
 		if isEnough() {
 			cancel()
 		}
@@ -229,11 +231,15 @@ func (e expansion) hash() string {
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
-// keptTrial returns the job of the run that a family has left in its folder, or false if that is from other members.
+// keptTrial returns the job of the run that a family has left in its folder. It returns false if that is from other
+// members, or if the family stopped sooner than it would now.
 func (r Runner) keptTrial(ctx context.Context, j scenarios.Job, made run.Run) (scenarios.Job, bool) {
 	tally, _ := j.Folder.ReadTally() // the family is run again
 	e, err := r.expand(ctx, j)
 	if tally == nil || err != nil || tally.Members != e.hash() {
+		return j, false
+	}
+	if tally.Stopped && !r.OneFailure && len(tally.Failures) < maxFailures {
 		return j, false
 	}
 	j.Scenario, err = scenarios.Parse(made.Details)

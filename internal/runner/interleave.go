@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"muster/checker/exit"
 	"muster/internal/runner/execution"
 	"muster/model/pool"
 	"muster/scenarios"
@@ -130,7 +131,8 @@ func (r Runner) laneOfGroups(
 	}
 }
 
-// laneOfFamily runs the jobs of one family, which have the given indexes, and yields their trials.
+// laneOfFamily runs the jobs of one family, which have the given indexes, and yields their trials. It also yields
+// the result of a job that does not pass.
 func (r Runner) laneOfFamily(
 	ctx context.Context, jobs []scenarios.Job, indexes []int, results []Result,
 ) iter.Seq[Result] {
@@ -145,7 +147,7 @@ func (r Runner) laneOfFamily(
 				return
 			}
 			results[i] = r.family(ctx, jobs[i])
-			if results[i].Err != nil {
+			if !isStopped && results[i].ExitCode() != exit.OK {
 				r.afterTrial(results[i])
 			}
 		}

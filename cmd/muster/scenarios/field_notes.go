@@ -426,8 +426,8 @@ var notes = withObjectives(map[string]note{
 			"checks them as `busy` in the first namespace, and by TCP in the one that `load.servers_also_in` names. " +
 			"With `none`, which needs `nacos2`, they report their own health."},
 	"load.variety.changes_at": {says: "When clients begin to make [every change](families.md#every-change), each in " +
-		"a service of its own. They write the old states after `warm_up`. Both take 8s, so leave about 20s between. " +
-		"They ignore `stop`, bring both protocols, and need the profile `nacos2`."},
+		"a service of its own. They first write the old states, so set this about 20s after `warm_up`. The changes " +
+		"take 8s. They ignore `stop`, bring both protocols, and need the profile `nacos2`."},
 	"load.variety.changes_named": {says: "Keeps only the changes whose names contain this, such as `weight-zero`."},
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},

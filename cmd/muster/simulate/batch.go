@@ -107,7 +107,6 @@ func (b Batch) runGroup(ctx context.Context, jobs []scenarios.Job, bar *terminal
 	jobs = slices.Clone(jobs)
 	scenarios.SortLikeliestFirst(jobs)
 	watch := failureWatch{limit: b.MaxFailures, announce: bar.Announce}
-	b.Runner.OneFailure = b.MaxFailures > 0
 	results, err := b.Runner.Interleaved(ctx, jobs, watch.observe)
 	if err == nil && watch.hasEnough() && len(results) < len(jobs) {
 		err = stoppedEarly{len(watch.seen)}
@@ -129,6 +128,7 @@ func (b Batch) groups(jobs []scenarios.Job) iter.Seq[[]scenarios.Job] {
 // Report runs jobs, prints the table of verdicts and writes the overview into out. It first waits for any other command
 // that writes there. Its error carries the exit code.
 func (b Batch) Report(ctx context.Context, out string, jobs []scenarios.Job) error {
+	b.Runner.OneFailure = b.IsCatalog && b.MaxFailures > 0
 	if !b.IsOpenEnded {
 		release, err := runs.Claim(ctx, out, b.Stderr)
 		if err != nil {

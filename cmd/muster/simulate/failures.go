@@ -54,7 +54,7 @@ func (e stoppedEarly) Error() string {
 // omissions returns one for each scenario that has a job without a finished run.
 func (e stoppedEarly) omissions(jobs []scenarios.Job, finished map[string]run.Folder) (all []run.Omission) {
 	for _, j := range jobs {
-		o := run.Omission{Kind: run.NotRun, What: j.Scenario.Name, Why: e.Error() + "; --all runs the rest"}
+		o := run.Omission{Kind: run.Interrupted, What: j.Scenario.Name, Why: e.Error() + "; --all runs the rest"}
 		if _, isFinished := finished[j.String()]; !isFinished && !slices.Contains(all, o) {
 			all = append(all, o)
 		}

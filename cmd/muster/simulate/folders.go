@@ -221,10 +221,7 @@ func (b Batch) recordNotRun(
 		for _, group := range j.Scenario.Groups {
 			asked[group] = true
 		}
-		isExplained := func(o run.Omission) bool {
-			wasLeftOut := o.What == missing.What && o.Kind == run.NotRun
-			return o == missing || wasLeftOut
-		}
+		isExplained := func(o run.Omission) bool { return o.What == missing.What && o.Kind == missing.Kind }
 		if _, isFinished := finished[j.String()]; !isFinished && !slices.ContainsFunc(notRun, isExplained) {
 			notRun = append(notRun, missing)
 		}

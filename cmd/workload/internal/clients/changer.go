@@ -126,7 +126,7 @@ func (c *changer) stayAlive(ctx context.Context, moment time.Time) bool {
 	return c.Until(ctx, moment)
 }
 
-// insist repeats a step until it succeeds.
+// insist repeats a step until it succeeds, or is refused after an attempt that may have succeeded.
 func (c *changer) insist(ctx context.Context, step changes.Step) {
 	step.Instances = slices.Clone(step.Instances)
 	for i := range step.Instances {
