@@ -33,6 +33,8 @@ var neverWritten = map[string]string{
 	"load.zones":                  "it only moves clients between the zones",
 	"ignore":                      "the undamaged node must pass every check",
 	"load.variety.basic":          "muster sets it for other registries",
+	"load.variety.changes_at":     "its clients never fail over, so drawn faults would leave the changes unmade",
+	"load.variety.changes_named":  "it needs changes_at",
 	"load.variety.ephemeral_only": "muster sets it for other registries",
 	"file":                        "muster writes it",
 	"command":                     "muster writes it",
