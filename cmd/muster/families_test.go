@@ -71,5 +71,5 @@ func TestAChangeThatNeverSucceedsLeavesItsRunUndecided(t *testing.T) {
 		[]byte("load: {variety: {changes_at: 30s, changes_named: http-persistent-register-weight-zero}}\n"+
 			"plan: [{at: 25s, kind: kill, on: n1}]\n"), 0o666))
 	said := withCode(t, exit.Failed, "simulate", file, "--out", t.TempDir())
-	require.Contains(t, strings.Join(strings.Fields(said), " "), "1 of 1 change are not known to have succeeded")
+	require.Contains(t, strings.Join(strings.Fields(said), " "), "1 of 1 change may not have been made")
 }

@@ -33,7 +33,7 @@ func unmadeChanges(in history.Input) []shortfall {
 		return nil
 	}
 	return []shortfall{shortfallf(verdict.CauseUnobserved, "changes", in.End(),
-		"%d of %s are not known to have succeeded, such as %s; "+
+		"%d of %s may not have been made, such as %s; "+
 			"their clients use all nodes but the last, and never fail over",
 		len(unmade), words.Counted(len(all), "change"), unmade[0])}
 }
