@@ -66,7 +66,7 @@ func changeMembers() (all []Trial) {
 			beside: model.Variety{Probe: model.ProbeMixed, Administration: true, Maintenance: 4 * time.Second},
 		},
 	} {
-		// With one client in each message, so many changes would take longer than the bounds allow.
+		// With one client in each message, the changes would take longer than the bounds allow.
 		trial := Trial{Places: []string{"all changes " + s.name}, Timed: s.scenario, UsualSizes: true}
 		trial.Scenario = s.scenario(Timing{Longest: LongQuiet})
 		all = append(all, trial)

@@ -430,7 +430,7 @@ func (s Scenario) problems() []problem {
 		complain("load.variety."+field, "variety.%s needs the profile %s; remove it, or %s", field, Nacos2, Nacos1)
 	}
 	if at := s.Load.Variety.ChangesAt; at > 0 && at+model.ChangesWithin >= s.Lasts {
-		complain("load.variety.changes_at", "load: the changes go on until %v, but the run lasts only %v",
+		complain("load.variety.changes_at", "load: the changes end at %v, but the run lasts only %v",
 			at+model.ChangesWithin, s.Lasts)
 	}
 	if v := s.Load.Variety; v.ChangesAt > 0 && len(changes.Of(v)) == 0 {

@@ -198,5 +198,5 @@ var Promisable = []Property{
 // Ignorable lists the properties that are judged by default, and that a scenario may ignore.
 var Ignorable = append([]Property{Scoped, WellFormed, OneLeader}, Promisable...)
 
-// OfSteadyCalls is the subject of CauseTooManyOrders if the steady calls have so many orders.
+// OfSteadyCalls is the subject of CauseTooManyOrders if the operations are steady calls.
 const OfSteadyCalls = "steady-calls"

@@ -12,12 +12,12 @@ type shownState struct {
 	threshold float32
 }
 
-// shownStates returns the state of each service that has subscribers, and owes them no push. The caller holds mu.
+// shownStates returns the state of each service that has subscribers, and no pending push. The caller holds mu.
 func (r *Registry) shownStates() map[model.Service]shownState {
 	all := map[model.Service]shownState{}
 	for key := range r.subscribers {
-		owesPush := r.scheduledViews[key] != nil || r.heldViews[key] != nil
-		if s := r.services[key]; s != nil && !owesPush {
+		hasPendingPush := r.scheduledViews[key] != nil || r.heldViews[key] != nil
+		if s := r.services[key]; s != nil && !hasPendingPush {
 			all[key] = shownState{r.computeView(s), r.serviceMetadata[key].ProtectThreshold}
 		}
 	}

@@ -241,7 +241,7 @@ func (c *changer) writeService(ctx context.Context, step changes.Step) client.An
 	})
 }
 
-// subscribe starts a subscription, which retries by itself.
+// subscribe starts a subscription, which retries automatically.
 func (c *changer) subscribe(ctx context.Context, filter model.Filter) client.Answer {
 	if c.GRPC == nil && c.Poller == nil {
 		if err := c.PollFrom(c.Preferred); err != nil {
