@@ -246,7 +246,7 @@ detect = $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) 
 claims: build/muster ## check that blunt bugs make each scenario fail (ONLY=^split/ SEED=1 JOBS=2 PATCHES=dir)
 	$(call detect,claims,2h) $(jobs) -out build/claims $(or $(PATCHES),tools/patches/blunt)
 
-subtle-bugs: build/muster ## count the subtle bugs of the node that fail the catalog (SEED=1 JOBS=2 PATCHES=dir)
+subtle-bugs: build/muster ## count the subtle bugs of the node that fail the catalog (LIMIT=2h SEED=1 ONLY=weight JOBS=2 PATCHES=dir|mutants)
 	$(call detect,catalog,2h) $(jobs) -out build/subtle-bugs $(or $(PATCHES),tools/patches/subtle)
 
 bugs: build/muster ## search for each planted bug of the node (LIMIT=2m SEED=1 ONLY=probe JOBS=2)
@@ -259,7 +259,7 @@ defects: build/muster ## search for each built-in defect; without ONLY, also tes
 	$(if $(ONLY),,$(slow_test) -run TestRareDefects ./scenarios)
 	$(call detect,search,2m) -out build/defects defects
 
-mutants: build/muster ## search for each of 100 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
+mutants: build/muster ## search for each of 40 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
 	$(call detect,search,1m) $(jobs) -out build/mutants mutants
 
 # The guidance is tuned on these defects. Each needs different faults to show.

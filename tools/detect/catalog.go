@@ -7,21 +7,18 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
+	"time"
 
+	"muster/checker/exit"
 	"muster/model/markdown"
+	"muster/model/run"
 	"muster/reports"
-	"muster/scenarios"
 )
 
-// catalogBatch is how many scenarios run before the measurement looks for a failure.
-const catalogBatch = 16
-
-// catalog counts the patches that fail any entry of the catalog, by the rule of refutes. One that fails none counts as
-// missed only if the file NAME.yaml beside it shows its harm.
+// catalog counts the changes that fail an entry of the catalog within the limit, by the rule of refutes.
 func (d *detector) catalog(ctx context.Context, changes []change) error {
-	fmt.Print(markdown.Header("bug", "fails", "unexpected verdicts"))
-	var caught, harmful int
+	fmt.Print(markdown.Header("change", "fails first", "unexpected verdicts", "CPU s:"))
+	var times []time.Duration
 	for _, c := range changes {
 		var failure catalogFailure
 		err := c.while(func() (err error) {
@@ -31,20 +28,17 @@ func (d *detector) catalog(ctx context.Context, changes []change) error {
 		if err != nil {
 			return err
 		}
-		fails := "`" + failure.scenario + "`"
-		switch {
-		case failure.scenario == "":
-			fails = "*no harm is shown*"
-		case failure.isOfFile:
-			fails = "*only its own file*"
-			harmful++
-		default:
-			harmful++
-			caught++
+		fails := "*not found*"
+		if failure.scenario != "" {
+			fails = "`" + failure.scenario + "`"
+			times = append(times, failure.cpu)
 		}
-		fmt.Print(markdown.Row("`"+c.patch.Name()+"`", fails, failure.properties))
+		fmt.Print(markdown.Row("`"+c.name+"`", fails, failure.properties, wholeSeconds(failure.cpu)))
 	}
-	fmt.Printf("\nOf %d bugs with a shown harm, %d fail the catalog with seed %d.\n", harmful, caught, d.seed)
+	fmt.Printf("\nOf %d changes, %d fail the catalog with seed %d.\n", len(changes), len(times), d.seed)
+	if slices.Sort(times); len(times) > len(changes)/2 {
+		fmt.Printf("The median time to the first failure is %s CPU s.\n", wholeSeconds(times[len(changes)/2]))
+	}
 	return nil
 }
 
@@ -54,76 +48,78 @@ type catalogTrial struct {
 	bug change
 }
 
-// catalogFailure is a run that a bug makes fail. The zero value stands for none.
+// catalogFailure is the first run that a bug makes fail. It has no scenario if there is none.
 type catalogFailure struct {
 	scenario, properties string
-	// isOfFile is set if the scenario is the bug's own file.
-	isOfFile bool
+	// cpu is the time of the whole command, without the build.
+	cpu time.Duration
 }
 
-// firstFailure tries the scenarios, then the families, which cost more, and then the bug's file.
-func (t catalogTrial) firstFailure(ctx context.Context) (catalogFailure, error) {
+// firstFailure runs the catalog as a user would, and interrupts it at the first failure that counts.
+func (t catalogTrial) firstFailure(ctx context.Context) (failure catalogFailure, _ error) {
 	log.Printf("running the catalog with %s", t.bug.name)
-	var names []string
-	for _, s := range scenarios.Catalog() {
-		names = append(names, s.Name)
+	if err := os.RemoveAll(t.folder(t.bug)); err != nil {
+		return failure, err
 	}
-	batches := slices.Collect(slices.Chunk(names, catalogBatch))
-	for _, family := range scenarios.Families() {
-		batches = append(batches, []string{family.Name})
+	if _, err := t.begin(ctx, t.bug, t.bug.changed, filepath.Join(t.folder(t.bug), "build")); err != nil {
+		return failure, err
 	}
-	for _, batch := range batches {
-		results, err := t.withBug(ctx, t.seed, batch...)
+	out := filepath.Join(t.folder(t.bug), "with")
+	// Failed assertions do not count, but they stop a family and the catalog. The second command continues after them.
+	for _, flag := range []string{"--all=false", "--all"} {
+		began := time.Now()
+		var broken *reports.Result
+		seen := map[run.Folder]bool{}
+		isEnough := func() bool {
+			broken = refutingRun(out, seen)
+			return broken != nil || failure.cpu+time.Since(began)*time.Duration(t.jobs) >= t.limit
+		}
+		ended, err := t.run(ctx, t.bug, t.bug.changed, invocation{isEnough: isEnough},
+			append(t.simulation(out), fmt.Sprint("--seed=", t.seed), flag)...)
 		if err != nil {
-			return catalogFailure{}, err
-		}
-		for _, broken := range results {
-			if failure, err := t.confirm(ctx, broken, broken.Run.Scenario); err != nil || failure.scenario != "" {
-				return failure, err
-			}
-		}
-	}
-	// A change of the workload moves the seeds with which a file shows a rare harm.
-	const fileSeeds = 8
-	file := strings.TrimSuffix(string(t.bug.patch), ".patch") + ".yaml"
-	for seed := t.seed; seed < t.seed+fileSeeds; seed++ {
-		results, err := t.withBug(ctx, seed, file)
-		if err != nil {
-			return catalogFailure{}, err
-		}
-		if failure, err := t.confirm(ctx, results[0], file); err != nil || failure.scenario != "" {
-			failure.isOfFile = true
 			return failure, err
 		}
+		isOver := broken != nil || isEnough()
+		failure.cpu += cpuTime(ended)
+		if broken != nil {
+			failure.scenario = broken.Run.Scenario
+			failure.properties, err = t.confirm(ctx, *broken)
+			return failure, err
+		}
+		if isOver || ended.ExitCode() != exit.Unexpected {
+			break
+		}
 	}
-	return catalogFailure{}, nil
+	return failure, nil
 }
 
-// withBug runs scenarios with the bug. It keeps only the last runs.
-func (t catalogTrial) withBug(ctx context.Context, seed uint64, names ...string) ([]reports.Result, error) {
-	out := filepath.Join(t.folder(t.bug), "with")
-	if err := os.RemoveAll(out); err != nil {
-		return nil, err
+// refutingRun returns a finished run in a folder whose failure counts, or nil. It skips the runs that it has seen.
+func refutingRun(out string, seen map[run.Folder]bool) *reports.Result {
+	folders, _ := run.Find(out) // muster may not have made it yet
+	for _, folder := range folders {
+		if seen[folder] {
+			continue
+		}
+		result, err := reports.ReadResult(folder)
+		seen[folder] = err == nil && len(result.Verdicts) > 0
+		if _, counts := refutes(result, nil); seen[folder] && counts {
+			return &result
+		}
 	}
-	arguments := append([]string{fmt.Sprint("--seed=", seed)}, names...)
-	results, _, err := t.simulate(ctx, t.bug, t.bug.changed, out, len(names), arguments...)
-	return results, err
+	return nil
 }
 
-// confirm returns the failure of a run, if it has one that its scenario or file does not have without the bug.
-func (t catalogTrial) confirm(ctx context.Context, broken reports.Result, argument string) (catalogFailure, error) {
-	if _, fails := refutes(broken, nil); !fails {
-		return catalogFailure{}, nil
-	}
+// confirm returns the properties that a run has failed. It is an error if its entry also fails without the bug.
+func (t catalogTrial) confirm(ctx context.Context, broken reports.Result) (properties string, _ error) {
 	// All bugs share this folder, so muster makes the run only once.
-	out := filepath.Join(t.out, "_without", filepath.Base(string(broken.Folder)))
-	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, fmt.Sprint("--seed=", broken.Run.Seed), argument)
+	out := filepath.Join(t.out, "_without", broken.Run.Scenario)
+	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, fmt.Sprint("--seed=", t.seed), broken.Run.Scenario)
 	if err != nil {
-		return catalogFailure{}, err
+		return "", err
 	}
 	properties, counts := refutes(broken, controls)
 	if !counts {
-		return catalogFailure{}, t.seeOutput(t.bug, properties)
+		return "", t.seeOutput(t.bug, properties)
 	}
-	return catalogFailure{scenario: broken.Run.Scenario, properties: properties}, nil
+	return properties, nil
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // mutantCount is how many mutants are drawn from the packages in mutated.
-const mutantCount = 100
+const mutantCount = 40
 
 var mutated = []string{"registry", "distro", "liveness", "push", "consensus", "storage"}
 

@@ -79,7 +79,7 @@ func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...s
 
 // begin builds a system, outside the budget. It reports whether muster has begun a search in out, which has no runs.
 func (d *detector) begin(ctx context.Context, c change, on system, out string) (bool, error) {
-	_, err := d.run(ctx, c, on, nil, "explore", "--for", "1ns", "--out", out)
+	_, err := d.run(ctx, c, on, invocation{}, "explore", "--for", "1ns", "--out", out)
 	folders, _ := filepath.Glob(filepath.Join(out, "explore*")) // the pattern is valid
 	return len(folders) > 0, err
 }
