@@ -3,7 +3,6 @@ package model
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -69,6 +68,11 @@ type Variety struct {
 	NewestAPI int `json:"newest_api,omitempty"`
 	// GRPCShare is the share of each kind of client that uses gRPC although the load's protocol is HTTP.
 	GRPCShare float64 `json:"grpc_share,omitempty"`
+	// Timeouts lets ephemeral clients, persistent clients and rivals wait for a quarter of Load.Timeout, all of it, or
+	// three times as long, unless they use gRPC.
+	Timeouts bool `json:"timeouts,omitempty"`
+	// Turn shifts which clients GRPCShare and Timeouts select. With Timeouts, the seed replaces 0 by 1 to Turns.
+	Turn int `json:"turn,omitempty"`
 	// Retries lets each client draw when and where it repeats a failed request.
 	Retries bool `json:"retries,omitempty"`
 	// Roaming lets every second client choose a node at random after each write or heartbeat, as the 1.x SDKs do.
@@ -145,34 +149,9 @@ const (
 // ChangesWithin is the time over which the changes of Variety.ChangesAt are spread.
 const ChangesWithin = 8 * time.Second
 
-// changesOverGRPC reports whether some changes use gRPC.
-func (v Variety) changesOverGRPC() bool { return v.ChangesAt > 0 && !v.Basic }
-
-// Mixed reports whether only some clients use gRPC, apart from scripted ones.
-func (l Load) Mixed() bool {
-	return l.Protocol != GRPC && (l.Variety.GRPCShare > 0 || l.Variety.Batchers > 0 || l.Variety.changesOverGRPC())
-}
-
-// UsesGRPC reports whether any client uses gRPC.
-func (l Load) UsesGRPC() bool {
-	return l.Protocol == GRPC || l.Mixed() || slices.ContainsFunc(l.Scripted, func(s Scripted) bool {
-		return s.Protocol == GRPC
-	})
-}
-
-// ProtocolOf returns the protocol of a client that is not scripted. Variety.GRPCShare selects clients evenly by the
-// number at the end of their names. Clients that are named after a node, such as observer-n1, are never selected.
-func (l Load) ProtocolOf(client string) Protocol {
-	kind, share := strings.TrimRight(client, "0123456789"), l.Variety.GRPCShare
-	number, err := strconv.ParseFloat(client[len(kind):], 64)
-	selected := err == nil && !strings.HasSuffix(kind, "-n") && int(number*share) > int((number-1)*share)
-	if strings.HasPrefix(client, ChangePrefix) {
-		selected = strings.HasPrefix(client, ChangeOverGRPC)
-	}
-	if l.Protocol == GRPC || kind == Batcher || selected {
-		return GRPC
-	}
-	return HTTP
+// ChangesOverGRPC reports whether some changes, or their watchers, use gRPC.
+func (v Variety) ChangesOverGRPC() bool {
+	return v.ChangesAt > 0 && !v.Basic && !strings.HasPrefix(v.ChangesNamed, string(HTTP)+"-")
 }
 
 // DefaultPace leaves most services unchanged for longer than a change needs to reach every node.
@@ -189,7 +168,7 @@ func (v Variety) NeedsNacos2() string {
 	switch {
 	case v.Batchers > 0:
 		return "batchers"
-	case v.changesOverGRPC():
+	case v.ChangesOverGRPC():
 		return "changes_at"
 	case v.GRPCShare > 0:
 		return "grpc_share"
@@ -268,6 +247,7 @@ func (v Variety) problems(l Load) (wrong fieldErrors) {
 		{"patches", v.Patches, !v.Patches || v.Shares(), "be false without providers"},
 		{"extremes", v.Extremes, !v.Extremes || v.Shares(), "be false without providers"},
 		{"lapses", v.Lapses, !v.Lapses || v.Shares(), "be false without providers"},
+		{"turn", v.Turn, v.Turn >= 0 && v.Turn <= Turns, fmt.Sprint("be 0 to ", Turns)},
 		{"newest_api", v.NewestAPI, v.NewestAPI >= 0 && v.NewestAPI <= 3, "be 1, 2 or 3"},
 		{"grpc_share", v.GRPCShare, v.GRPCShare >= 0 && v.GRPCShare <= 1, "be 0 to 1"},
 		{"probe", v.Probe, slices.Contains([]Probe{"", ProbeTCP, ProbeHTTP, ProbeBusy, ProbeMixed, ProbeNone}, v.Probe),

@@ -41,7 +41,7 @@ type Resolved struct {
 }
 
 // Resolve validates a scenario that has been fitted to its system, and makes the choices that depend on the seed: it
-// draws the plan, and moves it against the periodic tasks. It leaves s unchanged.
+// draws the plan and the clients' turn, and moves the plan against the periodic tasks. It leaves s unchanged.
 func Resolve(s Scenario, seed uint64) (Resolved, error) {
 	if err := s.Validate(); err != nil {
 		return Resolved{}, err
@@ -54,6 +54,9 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 		s.Load.Silences = s.deaths()
 	}
 	s, phase := s.inPhase(seed)
+	if v := &s.Load.Variety; v.Timeouts && v.Turn == 0 {
+		v.Turn = 1 + Stream(seed, s.Name, "turn").IntN(model.Turns)
+	}
 	s.Applications = applications.Hide(s.Applications) // a Go program may have made the scenario
 	details, err := s.JSON()
 	if err != nil {

@@ -147,7 +147,7 @@ func Unjudged(in history.Input, isJudged bool) *account.Unjudged {
 		return isPoll(o) || !duties.TimeoutTooShort(o, facts.Span{From: o.Invoked.T, To: o.Completed.T})
 	}
 	if len(u.Failed) > 0 && !slices.ContainsFunc(failed, hadTime) {
-		u.ShortTimeout = duties.Load.Timeout
+		u.ShortTimeout = duties.Load.TimeoutOf(failed[0].Invoked.Client)
 	}
 	u.From = periods[0].From
 	u.Length = totalLength(periods)

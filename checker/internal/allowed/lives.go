@@ -158,7 +158,7 @@ func withSkippedHeartbeats(
 		for _, part := range gap.Without(stopped) {
 			ran += part.Length()
 		}
-		if ran >= max(in.Bounds.UnhealthyAfter, load.BeatInterval+load.Timeout) {
+		if ran >= max(in.Bounds.UnhealthyAfter, load.BeatInterval+load.TimeoutOf(owner)) {
 			all[owner] = append(all[owner], gap)
 		}
 	}

@@ -50,6 +50,8 @@ type Groups struct {
 	writesToLeader, anyNodeServes bool
 	// Load is empty for a run without a scenario.
 	Load model.Load
+	// unansweredWrites holds the result of findUnansweredWrites, by client.
+	unansweredWrites map[string][]*model.Operation
 	// HasAccounts is set if the cluster has accounts.
 	HasAccounts bool
 	// observed holds the results of Observed.
@@ -108,6 +110,7 @@ func newGroups(in history.Input) *Groups {
 	}
 	g.slowSetUps = ClientsBehind(in, min(g.Load.Timeout, setUpLimit), setUpTrips)
 	g.findFailedSetUps(in.History)
+	g.findUnansweredWrites(in)
 	g.PushLease = cmp.Or(in.Traits().PushLease, 3*PollInterval)
 	g.Pollers = pollersOf(in, g)
 	return g

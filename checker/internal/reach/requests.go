@@ -10,14 +10,18 @@ import (
 	"muster/model"
 )
 
-// ownerPatience is how long a system with the trait AnyNodeServes waits for the owner of an instance, before the node
-// that got the request serves it.
-const ownerPatience = time.Second
+const (
+	// ownerPatience is how long a system with the trait AnyNodeServes waits for the owner of an instance, before the
+	// node that got the request serves it.
+	ownerPatience = time.Second
+	// standInFor is how long that node then serves the owner's instances at once.
+	standInFor = 10 * time.Second
+)
 
 // TimeoutTooShort reports whether an operation failed because its timeout is too short for the delays and losses in
 // force, or for the wait behind a failing link.
 func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
-	timeout := g.Load.Timeout
+	timeout := g.Load.TimeoutOf(o.Invoked.Client)
 	if o.Completed.Phase == model.Fail && !g.timedOut(o, took, timeout) { // it may have got no connection
 		timeout = min(timeout, cmp.Or(g.Load.ConnectTimeout, timeout))
 	}
@@ -31,13 +35,43 @@ func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
 // it has just lost.
 func (g *Groups) cannotAwaitOwner(o *model.Operation, took facts.Span) bool {
 	node, known := g.Numbers[history.NodeOf(o)]
-	isForwarded := o.Invoked.Ephemeral && o.Invoked.Instance != nil && !g.UsesConnection(o.Invoked.Client)
-	if !known || !g.anyNodeServes || !isForwarded || !g.timedOut(o, took, g.Load.Timeout) {
+	timeout := g.Load.TimeoutOf(o.Invoked.Client)
+	if !known || !g.anyNodeServes || !g.mayBeForwarded(o) || !g.timedOut(o, took, timeout) {
 		return false
 	}
-	return g.Load.Timeout <= ownerPatience+g.ExtraTime(took, facts.ReadTrips) && !g.Always(took, func(e *Epoch) bool {
-		return e.adaptedNodes.Has(node)
+	hasAdapted := g.Always(took, func(e *Epoch) bool { return e.adaptedNodes.Has(node) })
+	return timeout <= ownerPatience+g.ExtraTime(took, facts.ReadTrips) && !hasAdapted && !g.standsIn(node, o, took)
+}
+
+func (g *Groups) mayBeForwarded(o *model.Operation) bool {
+	return o.Invoked.Ephemeral && o.Invoked.Instance != nil && !g.UsesConnection(o.Invoked.Client)
+}
+
+// standsIn reports whether an earlier attempt of a write has shown a node that the instance's owner does not answer.
+// That is certain only if the node has lost one peer, and nothing has changed since.
+func (g *Groups) standsIn(node int, o *model.Operation, took facts.Span) bool {
+	peers := g.Epochs[g.At(took.From)].CertainPeers[node]
+	hasLostOnePeer := func(e *Epoch) bool {
+		isCertain := e.CertainPeers[node] == peers && e.PossiblePeers[node] == peers
+		return isCertain && e.RunningNodes.Has(node) && e.Members.Minus(peers).Size() == 1
+	}
+	return slices.ContainsFunc(g.unansweredWrites[o.Invoked.Client], func(earlier *model.Operation) bool {
+		since := facts.Span{From: earlier.Invoked.T, To: took.To}
+		isRepeated := earlier.Invoked.Node == o.Invoked.Node && earlier.Invoked.Instance.Key() == o.Invoked.Instance.Key()
+		gaveUpAt := g.Latest(since.From, ownerPatience) + g.ExtraTime(since, facts.ReadTrips)
+		isInTime := gaveUpAt <= took.From && took.To <= g.Soonest(since.From, standInFor)
+		return isRepeated && isInTime && g.Always(since, hasLostOnePeer)
 	})
+}
+
+// findUnansweredWrites collects the writes that a node has got and may have forwarded, but has not answered.
+func (g *Groups) findUnansweredWrites(in history.Input) {
+	g.unansweredWrites = map[string][]*model.Operation{}
+	for _, o := range in.Operations() {
+		if g.mayBeForwarded(o) && o.Completed.Phase == model.Unknown && o.Completed.Status == 0 {
+			g.unansweredWrites[o.Invoked.Client] = append(g.unansweredWrites[o.Invoked.Client], o)
+		}
+	}
 }
 
 // timedOut reports whether an operation got no answer within a timeout.

@@ -141,7 +141,8 @@ func (u undisturbed) failed(o *model.Operation, denied bool) bool {
 		return denied
 	case answer.Status == 0:
 		// An observer waits only until its next poll.
-		took, timeout := answer.T-o.Invoked.T, min(u.Load.Timeout, cmp.Or(u.Load.ObserveInterval, facts.Never))
+		timeout := min(u.Load.TimeoutOf(o.Invoked.Client), cmp.Or(u.Load.ObserveInterval, facts.Never))
+		took := answer.T - o.Invoked.T
 		hungOrBroke := took >= hangsAfter || took < timeout/2
 		return hungOrBroke && !u.UsesConnection(o.Invoked.Client)
 	case o.Invoked.Call == model.Update, o.Invoked.Call == model.Heartbeat && answer.Status == http.StatusOK:

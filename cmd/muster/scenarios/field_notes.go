@@ -410,7 +410,8 @@ var notes = withObjectives(map[string]note{
 	"load.variety.newest_api": {
 		says: "Each client draws its version of the HTTP API, from 1 to this. Versions above 1 need `nacos2`."},
 	"load.variety.grpc_share": {
-		says: "The share of clients that use gRPC although `protocol` is `http`. It needs `nacos2`."},
+		says: "The share of clients that use gRPC although `protocol` is `http`. Observers and steady calls do not. " +
+			"It needs `nacos2`."},
 	"load.variety.retries":     {says: "Each client draws when and where it repeats a failed request."},
 	"load.variety.roaming":     {says: "Half of the HTTP clients pick a random node after each write or heartbeat."},
 	"load.variety.subscribing": {says: "Clients that register over gRPC also subscribe on that connection."},
@@ -432,6 +433,10 @@ var notes = withObjectives(map[string]note{
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
+	"load.variety.timeouts": {says: "Ephemeral clients, persistent clients and rivals wait for a quarter of " +
+		"`timeout`, all of it, or three times as long, unless they use gRPC."},
+	"load.variety.turn": {says: "Shifts which clients `grpc_share` and `timeouts` select. With `timeouts`, the seed " +
+		"chooses it unless it is set."},
 	"load.variety.omissions": {
 		says: "Clients leave out optional parameters that have their default, and write others in another form. With " +
 			"`patches`, partial updates leave out the values that are to stay."},

@@ -90,6 +90,10 @@ func (d *draft) drawVariety() {
 	}
 	v.Sparse, v.Watchers, v.Administration, v.Retries, v.Roaming = some(), d.chance(0.15), some(), some(), some()
 	v.Repeats = v.Roaming || v.SmallChanges
+	v.Timeouts = v.Retries
+	if v.Timeouts && v.Sparse {
+		v.Turn = model.Turns
+	}
 	v.FullHeartbeats, v.Leases = some(), some()
 	v.AlwaysFullHeartbeats = v.FullHeartbeats && v.Retries
 	v.DropOlderPushes = v.Watchers || v.Roaming

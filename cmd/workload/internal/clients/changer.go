@@ -52,7 +52,7 @@ func (r *roster) joinChangers() (ephemeral, persistent []model.Service) {
 	if r.Load.Variety.Watchers {
 		r.joinWatchersOf(ephemeral, persistent, model.ChangePrefix+"watcher-")
 	}
-	if r.Load.Variety.Watchers && !r.Load.Variety.Basic {
+	if r.Load.Variety.Watchers && r.Load.Variety.ChangesOverGRPC() {
 		r.joinWatchersOf(ephemeral, persistent, model.ChangeOverGRPC+"watcher-")
 	}
 	if len(described) > 0 && r.Load.ObserveInterval > 0 {

@@ -374,7 +374,7 @@ func (c *ephemeralClient) awaitRedo() {
 	case !served:
 		due.Store(0)
 	case due.Load() == 0:
-		due.Store(now.Add(severalRounds + c.load.Timeout).UnixNano())
+		due.Store(now.Add(severalRounds + c.load.TimeoutOf(c.Name)).UnixNano())
 	case now.UnixNano() > due.Load():
 		complete := c.Invoke(node, c.operation(model.Register))
 		complete(model.Record{}, client.Answer{Outcome: model.Fail, Node: node, Err: errNoRedo})

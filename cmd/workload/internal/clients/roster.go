@@ -36,9 +36,9 @@ func (p Process) newActors(printer *history.Printer) ([]actor, error) {
 // become turns a new worker into a client of some kind.
 type become func(*worker.Worker) (actor, error)
 
-// join adds a client that prefers the node with an index, and has the load's timeout.
+// join adds a client that prefers the node with an index, and has the timeout that the load gives it.
 func (r *roster) join(name string, preferred int, as become) {
-	r.add(name, preferred, r.Load.Timeout, as)
+	r.add(name, preferred, r.Load.TimeoutOf(name), as)
 }
 
 // joinAtEachNode adds a client for each node, whose name follows the prefix.

@@ -26,6 +26,8 @@ const (
 	maxOtherRate = 20
 	// callsPerTurn is how many calls a rival makes in a turn, on average: it writes, and half the time it reads first.
 	callsPerTurn = 1.5
+	// grpcShare is just above a third, so that every third client uses gRPC.
+	grpcShare = 0.334
 )
 
 // needsHarshSettings reports whether a scenario is to get them. It keeps production values if it is the user's, if the
@@ -50,6 +52,9 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 	if s.Load.PersistentClients > 0 && s.Load.OperationsPerSecond > 0 && s.Load.Variety.Rivals == 0 {
 		s.Load = withRivals(s.Load, s.Cluster.Nodes+1) // two of them share a node
 		s.Load.Variety.Basic = s.Load.Variety.Basic || d.Server.Is(system.AnyRegistry)
+	}
+	if !s.Load.OnlyScripted() {
+		s = withDifferentClients(d, s)
 	}
 	if run.AnyHas(s.Plan.Kinds(), run.FillsDisk) { // a small file never needs another block in the middle of a write
 		return s, nil
@@ -78,6 +83,24 @@ func withRivals(load model.Load, count int) model.Load {
 	pace := time.Duration(float64(count) * callsPerTurn / rate * float64(time.Second))
 	load.Variety.RivalPace = max(pace.Round(10*time.Millisecond), 10*time.Millisecond)
 	return load
+}
+
+// withDifferentClients returns a scenario whose clients draw their timeouts, retries, nodes and protocol, as far
+// as the system and the scenario leave them a choice.
+func withDifferentClients(d system.Description, s scenarios.Scenario) scenarios.Scenario {
+	load := &s.Load
+	v := &load.Variety
+	v.Timeouts = true
+	v.Retries = load.Retry == model.Retry{}
+	staysAtItsNode := d.Design.Bound || d.Design.Sessions
+	v.Roaming = !staysAtItsNode
+	isCopyOfOwnNode := d.Server.Is(system.AnyNode) && len(d.Server.Settings.Smallest) > 0
+	offersGRPC := isCopyOfOwnNode && !slices.Contains(s.Cluster.Arguments, string(scenarios.Nacos1))
+	if offersGRPC && load.Protocol == "" && v.GRPCShare == 0 {
+		v.GRPCShare = grpcShare
+		s.Profiles = []scenarios.Profile{scenarios.Nacos2}
+	}
+	return s
 }
 
 // withSmallestSizes gives a scenario those of the system's smallest sizes that it does not set itself, and that this
@@ -124,6 +147,7 @@ func describeHarshSettings(s scenarios.Scenario) []run.Omission {
 	add(s.Cluster.Disk.Reorders(), "the "+string(s.Cluster.Disk)+" disk")
 	add(len(s.Cluster.Settings) > 0, "the smallest sizes")
 	add(s.Load.Variety.Rivals > 0, "rival writers")
+	add(s.Load.Variety.Timeouts, "clients that differ")
 	add(s.Cluster.UnevenLinks > 0, "uneven links")
 	if len(parts) == 0 {
 		return nil

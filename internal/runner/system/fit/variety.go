@@ -3,6 +3,7 @@ package fit
 import (
 	"muster/internal/runner/system"
 	"muster/model"
+	"muster/model/changes"
 	"muster/registries"
 	"muster/scenarios"
 )
@@ -11,6 +12,7 @@ import (
 func fitVariety(v model.Variety, design registries.Promises) model.Variety {
 	kept := model.Variety{
 		Providers: v.Providers, Pace: v.Pace, QuietFrom: v.QuietFrom, QuietFor: v.QuietFor, Retries: v.Retries,
+		Timeouts: v.Timeouts, Turn: v.Turn,
 		SmallChanges: v.SmallChanges, ChangesAt: v.ChangesAt, ChangesNamed: v.ChangesNamed,
 	}
 	kept.Lapses = v.Lapses && !design.Preserves // otherwise each node decides when it removes a silent instance
@@ -38,6 +40,8 @@ func unfitVariety(d system.Description, scenario scenarios.Scenario) string {
 	switch {
 	case writtenOperators || v.Batchers > 0 || v.Maintenance > 0 || v.Administration:
 		return "the operators, batchers, maintenance and administration of load.variety need muster's own node"
+	case v.ChangesAt > 0 && len(changes.Of(fitVariety(v, d.Design))) == 0:
+		return "its changes need more of Nacos's API than " + d.Server.Name + " offers"
 	case v.Rivals > 0 && !d.Design.Persistent:
 		return "its rivals write persistent instances, and " + d.Server.Name + " promises no persistence"
 	}
