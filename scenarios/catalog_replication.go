@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"slices"
 	"time"
 
 	"muster/checker/history"
@@ -42,44 +41,33 @@ func replicationScenarios() []Scenario {
 // lostChanges returns the scenario in which each kind of change is a client's last, and its sync is lost.
 func lostChanges(protocol model.Protocol) Scenario {
 	const at = 32 * time.Second
-	changes := func(change model.Action) model.Action {
-		change.At, change.Do = at, model.Register
-		return change
-	}
-	clients := slices.Concat(
-		atEachNode("weight", 1, registers, changes(model.Action{Weight: 2})),
-		atEachNode("metadata", 4, model.Action{At: warmUp, Do: model.Register, Version: "1"},
-			changes(model.Action{Version: "2"})),
-		atEachNode("disabled", 7, registers, changes(model.Action{Disabled: true})),
-		atEachNode("new", 10, does(at, model.Register)),
-		atEachNode("gone", 13, registers, does(at, model.Deregister)))
 	s := Scenario{
-		Name:  "lost-changes",
+		Name:  "connections-lost-changes",
 		Claim: "A change whose replication is lost reaches all nodes, although no later change follows it.",
 		Source: "Distro's verification compares revisions, or in 1.x checksums. They must cover every field " +
 			"(DistroUtils.hash leaves out health).",
-		Profiles: bothProfiles,
+		Load: changingLoad(at, "grpc-ephemeral-register-",
+			overConnections(atEachNode("dies", 1, registers, hangsUp(at))...)),
 		Plan: Plan{
 			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
-			At(at+3*time.Second, FailpointOff(Victims)),
+			At(at+model.ChangesWithin+promptSync, FailpointOff(Victims)),
 		},
 		Bounds:    history.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
 		Expect:    expectEphemeral,
 		Sometimes: []history.Condition{history.ViewsDiffered},
 	}
 	if protocol == model.GRPC {
-		clients = append(clients, atEachNode("dies", 16, registers, hangsUp(at))...)
-		s.Name, s.Profiles = "connections-"+s.Name, nil
-		s.Load = scriptedLoad(overConnections(clients...))
-		s.Load.Protocol = model.GRPC
 		return s
 	}
+	s.Name = "lost-changes"
+	s.Profiles = bothProfiles
 	// One address leaves one of its two services. Another address is unhealthy by then, and recovers.
-	leaves := script("leaves", 1, 1, 16, registers, does(at, model.Deregister))
-	stays := script("stays", 1, 2, 16, registers)
-	s.Load = scriptedLoad(clients, []model.Scripted{leaves, stays},
-		atEachNode("fades", 17, registers, does(warmUp+time.Second/2, model.ClientSilent)),
-		atEachNode("recovers", 17, does(at, model.Register)))
+	s.Load = changingLoad(at, "http-ephemeral-register-",
+		[]model.Scripted{
+			script("leaves", 1, 1, 1, registers, does(at, model.Deregister)), script("stays", 1, 2, 1, registers),
+		},
+		atEachNode("fades", 2, registers, does(warmUp+time.Second/2, model.ClientSilent)),
+		atEachNode("recovers", 2, does(at, model.Register)))
 	return s
 }
 
@@ -164,32 +152,16 @@ func pushedOnce() Scenario {
 	}
 }
 
-// serviceRecreated returns the scenario in which a service is deleted while a push of it is pending.
+// serviceRecreated returns the scenario in which services are deleted and used again.
 func serviceRecreated() Scenario {
-	// No change comes near the subscribers' polls, at 13 s and then every 10 s.
-	const at = 18 * time.Second
-	const again = 34 * time.Second
-	clients := []model.Scripted{
-		script("provider", 1, 1, 1, registers, model.Action{At: 14 * time.Second, Do: model.Register, Version: "2"},
-			does(at, model.Deregister),
-			does(at+time.Second/5, model.DeleteService),
-			model.Action{At: at + time.Second/2, Do: model.Register, Version: "3"},
-			model.Action{At: 24 * time.Second, Do: model.Register, Version: "4"},
-			// The profile nacos2 refuses a deletion until its lists are empty.
-			does(again, model.Deregister),
-			does(again+2*time.Second, model.DeleteService),
-			model.Action{At: again + 2300*time.Millisecond, Do: model.Register, Version: "5"},
-			model.Action{At: 44 * time.Second, Do: model.Register, Version: "6"}),
-	}
-	for node := 1; node <= 3; node++ {
-		clients = append(clients, script("subscriber", node, 1, 0, does(12*time.Second, model.Pushed)))
-	}
+	load := changingLoad(20*time.Second, "http-persistent-service-")
+	load.Variety.Watchers = true
 	return Scenario{
 		Name:     "service-recreated",
 		Claim:    "Subscribers of a service that is deleted and at once used again are pushed its later changes.",
 		Source:   "A deployment that removes its service and starts again. Nacos 1.x does not push the deletion.",
 		Profiles: bothProfiles,
-		Load:     scriptedLoad(clients),
+		Load:     load,
 		Bounds:   history.Bounds{MinOperations: fewOperations},
 		Expect:   expectEphemeral,
 	}

@@ -25,6 +25,14 @@ func scriptedLoad(clients ...[]model.Scripted) model.Load {
 	}
 }
 
+// changingLoad returns a scripted load that also makes those changes of package changes whose names contain a text.
+func changingLoad(at time.Duration, named string, clients ...[]model.Scripted) model.Load {
+	load := scriptedLoad(clients...)
+	load.ObserveInterval = 2 * time.Second
+	load.Variety = model.Variety{ChangesAt: at, ChangesNamed: named}
+	return load
+}
+
 // fewOperations is the Bounds.MinOperations of a scripted load.
 const fewOperations = 3
 

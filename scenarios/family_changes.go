@@ -49,7 +49,7 @@ func changeMembers() (all []Trial) {
 	for _, s := range []situation{
 		{
 			name: "while a node falls behind a snapshot", fault: new(Isolate(last)), compacts: true,
-			beside: model.Variety{Probe: model.ProbeNone, Sparse: true, Ballast: true},
+			beside: model.Variety{Probe: model.ProbeNone, Sparse: true, Ballast: true, ChangesNamed: "persistent"},
 		},
 		{
 			name: "while a node is down", fault: new(Kill(last)),
@@ -59,11 +59,12 @@ func changeMembers() (all []Trial) {
 			name: "while a node is cut off", fault: new(Isolate(last)),
 			beside: model.Variety{
 				Probe: model.ProbeBusy, Leases: true, AlwaysFullHeartbeats: true, DropOlderPushes: true,
+				Maintenance: 4 * time.Second,
 			},
 		},
 		{
 			name:   "without a fault",
-			beside: model.Variety{Probe: model.ProbeMixed, Administration: true, Maintenance: 4 * time.Second},
+			beside: model.Variety{Probe: model.ProbeMixed, Administration: true},
 		},
 	} {
 		// With one client in each message, the changes would take longer than the bounds allow.
@@ -119,10 +120,28 @@ func (s situation) scenario(timing Timing) Scenario {
 		}),
 	}
 	scenario.Cluster.StartWithin = scenario.defaultStartWithin()
+	if s.fault == nil {
+		scenario.Load.Scripted = []model.Scripted{switchingOff(changesAt + model.ChangesWithin/2)}
+	}
 	if s.compacts {
 		scenario.Cluster.Arguments = []string{"--snapshot-every", "32"}
 	}
 	scenario.open.moves = true
 	calls := model.SteadyCalls{Interval: rareCalls.Interval, From: quietFrom}
 	return scenario.WithSteadyCalls(calls).Scheduled(OwnNode())
+}
+
+// switchingOff returns an operator who turns off each switch that holds work back, one after the other. Each is off so
+// briefly that the work must still be done within its bound.
+func switchingOff(at time.Duration) model.Scripted {
+	const each = 600 * time.Millisecond // longer than the delay of a push
+	operator := model.Scripted{Name: "switches", Node: 1}
+	for _, entry := range []string{"pushEnabled", "healthCheckEnabled"} {
+		for _, value := range []bool{false, true} {
+			request := fmt.Sprintf("PUT /nacos/v1/ns/operator/switches?entry=%s&value=%t", entry, value)
+			operator.Actions = append(operator.Actions, model.Action{At: at, Do: model.Send, Request: request})
+			at += each
+		}
+	}
+	return operator
 }

@@ -56,7 +56,7 @@ func messageSurveys() []Trial {
 			Profiles: profiles,
 			Load:     load,
 			Plan:     append(slices.Clip(plan), At(messagesUntil+lateBy, Heal())),
-			Bounds:   history.Bounds{Converge: tightBounds.Converge, MinOperations: fewOperations},
+			Bounds:   history.Bounds{Converge: tightBounds.Converge, Sync: promptSync, MinOperations: fewOperations},
 			Expect:   expectCorrect.Without(verdict.Expiry).Without(verdict.Scoped),
 		}, messagesUntil+lateBy)}
 	}
@@ -81,6 +81,7 @@ func messageSurveys() []Trial {
 // contendingLoad returns a light load in which two rivals at each node write the same instances.
 func contendingLoad() model.Load {
 	load := defaultLoad()
+	load.Protocol = model.HTTP // the kinds of gRPC are left to the survey that has scripts for them
 	load.EphemeralClients = 3
 	load.EphemeralServices = 1
 	load.Leaving = 1

@@ -52,7 +52,7 @@ func faultSorts() []faultSort {
 		{"a cut that rejects", func(t target) []Fault {
 			return []Fault{Rejecting(Isolate(t.node)), Rejecting(t.cutFrom(t.peer)), Rejecting(t.cutFrom(Clients))}
 		}},
-		{"a pause", func(t target) []Fault { return []Fault{Pause(t.node)} }},
+		{"a pause", func(t target) []Fault { return []Fault{Pause(t.node), SlowDisk(t.node, diskStall)} }},
 		{"a restart", func(t target) []Fault { return []Fault{Kill(t.node), Terminate(t.node), Crash(t.node)} }},
 		{"a rejoin", func(t target) []Fault { return []Fault{WipeDisk(t.node)} }},
 		{"a restart of a majority", func(t target) []Fault { return []Fault{Kill(t.rest...), Crash(All), Kill(All)} }},
@@ -106,6 +106,8 @@ func arrangements(turn int) []arrangement {
 
 const (
 	pairNodes = 3
+	// diskStall is how long a stalled disk takes for a sync. Only the most patient clients wait longer.
+	diskStall = 8 * time.Second
 	// pairFrom is when the first fault comes. All nodes know the first writes by then.
 	pairFrom = warmUp + 6*time.Second
 	// pairWatch is the time between two rounds, and that for which lists are watched once they must have converged.

@@ -36,7 +36,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Profiles: []Profile{Nacos2},
 		Cluster:  Nodes(pairNodes),
 		Load: model.Load{
-			EphemeralClients: 3, PersistentClients: 4, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
+			EphemeralClients: 3, PersistentClients: 6, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
 			OperationsPerSecond: rate, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
 			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop,
@@ -71,7 +71,7 @@ func paces(rounds []Plan) (operationsPerSecond float64, rivalPace time.Duration)
 // withHabits gives the clients some of the habits that add no calls. Each bit of turn decides about one.
 func withHabits(s Scenario, turn int) Scenario {
 	v := &s.Load.Variety
-	for i, habit := range []*bool{&v.Roaming, &v.Subscribing, &v.Retries, &v.Omissions, &v.FullHeartbeats} {
+	for i, habit := range []*bool{&v.Subscribing, &v.Omissions, &v.FullHeartbeats} {
 		*habit = turn>>i&1 == 1
 	}
 	if turn%5 == 0 {
@@ -125,8 +125,9 @@ func registersAgain(at time.Duration) model.Action {
 	return model.Action{At: at, Do: model.Register, Weight: 2, Version: "changed"}
 }
 
-// oldClients returns clients that register before the faults. Some die just before the first one. The others change
-// nothing until the last one is over. They then die, or change their instance and leave once the cluster is stable.
+// oldClients returns clients that register before the faults. Some die just before the first one, and some change
+// their instance during it. The others change nothing until the last one is over. They then die, or change their
+// instance and leave once the cluster is stable.
 func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
 	diesBefore := does(plan[0].At-time.Second, model.ClientSilent)
 	diesAfter := does(plan.lastTime()+time.Second, model.ClientSilent)
@@ -136,7 +137,7 @@ func oldClients(plan Plan, stable time.Duration) (all []model.Scripted) {
 			atEachOwner("dies-after", protocol, registers, diesAfter),
 			atEachOwner("leaves", protocol, registers, registersAgain(stable), leaves))
 	}
-	return all
+	return append(all, atEachOwner("changes", model.GRPC, registers, registersAgain(plan[0].At+pairWatch))...)
 }
 
 // youngClients returns clients that connect once the cluster has recovered, and die as it is stable.

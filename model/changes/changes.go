@@ -265,7 +265,7 @@ func (w writer) scopes() (all []Change) {
 	return all
 }
 
-// services changes a service's settings, and creates and removes an empty service.
+// services changes a service's settings, and creates and removes a service.
 func (w writer) services() (all []Change) {
 	for _, v := range settings() {
 		before := []Step{{Request: CreateService, Settings: v.from}, Register.with(w.usual())}
@@ -276,7 +276,9 @@ func (w writer) services() (all []Change) {
 	return append(all,
 		w.change(nil, []Step{creates}, "service", "created"),
 		w.change([]Step{creates}, []Step{deletes}, "service", "removed"),
-		w.change([]Step{creates}, []Step{deletes, {Request: CreateService}}, "service", "recreated"))
+		w.change([]Step{creates}, []Step{deletes, {Request: CreateService}}, "service", "recreated"),
+		w.change(Register.each(w.usual()), []Step{Deregister.with(w.usual()), deletes, Register.with(w.other())},
+			"service", "reused"))
 }
 
 // subscriptions changes which clusters a client follows, and then gives each of them a new instance to push.

@@ -26,7 +26,7 @@ func TestEachChangeHasAServiceOfItsOwn(t *testing.T) {
 		load := model.Load{Variety: everything}
 		assert.Equal(t, c.Protocol, load.ProtocolOf(model.ChangePrefix+c.Name), c.Name)
 	}
-	require.Len(t, names, 331, "docs/reference/families.md has this count")
+	require.Len(t, names, 332, "docs/reference/families.md has this count")
 }
 
 // requireEachFieldVaries fails if some field of a struct has the same value in all that the changes send.
