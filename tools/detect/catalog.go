@@ -101,7 +101,7 @@ func refutingRun(out string, seen map[run.Folder]bool) *reports.Result {
 			continue
 		}
 		result, err := reports.ReadResult(folder)
-		seen[folder] = err == nil && len(result.Verdicts) > 0
+		seen[folder] = err == nil && result.Judged
 		if _, counts := refutes(result, nil); seen[folder] && counts {
 			return &result
 		}
