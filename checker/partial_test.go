@@ -72,6 +72,41 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 	})
 }
 
+func TestANodeWaitsForALostOwnerOnlyOnce(t *testing.T) {
+	// impatient has a client whose heartbeats at n2 time out after 0.75 s, at some times.
+	impatient := func(s *sketch, times ...float64) *sketch {
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 750000000}}`)
+		for _, from := range times {
+			s.does("e1", model.Heartbeat, "n2", from, from+0.75, model.Unknown,
+				func(invoked, _ *model.Record) { invoked.Instance = new(subject) })
+		}
+		return s.accepts("e1", "n2", model.Heartbeat, 60).promising()
+	}
+	oneLost := func() *sketch { return ephemeralSketch(250).allObserve(0, 250).fault(run.KindIsolate, 20, 200) }
+	checkExamples(t, Available, []example{
+		{"it waits each time", impatient(oneLost(), 22, 24, 26, 28, 30, 32), Violated, "failing"},
+		{"the first wait has not ended", impatient(oneLost(), 22, 22.8), Holds, ""},
+		{"it asks the owner again later", impatient(oneLost(), 22, 33, 44), Holds, ""},
+		{"it has lost both peers", impatient(oneLost().onLinks(run.KindPartition, 20, 200, "n2", "n3"),
+			22, 24, 26, 28, 30, 32), Holds, ""},
+	})
+}
+
+func TestANodeKeepsTheDeregistrationThatItHasAcknowledged(t *testing.T) {
+	// n1 acknowledges the deregistration, and its owner n3 dies at once.
+	listedAt := func(node string) *sketch {
+		return ephemeralSketch(100).tolerating(UnreplicatedWrite).registers("c1", subject, 1, 1.1).
+			heartbeats("c1", subject, 5, 30).allObserve(7, 29, subject).deregisters("c1", subject, 30, 30.1).
+			fault(run.KindKill, 30.2, 0).on("n3").observes(node, 56, 58, subject).
+			observes("n1", 80, 99).observes("n2", 80, 99)
+	}
+	checkExamples(t, NoGhost, []example{
+		{"that node lists it", listedAt("n1").promising(), Violated, "n1"},
+		{"another node does", listedAt("n2").promising(), Holds, ""},
+		{"a system promises less", listedAt("n1"), Holds, ""},
+	})
+}
+
 func TestFailuresWithAStandingAreNotCalledUnjudged(t *testing.T) {
 	isolated := func(s *sketch) *sketch { return s.fault(run.KindIsolate, 10, 60).allObserve(0, 100) }
 	for name, s := range map[string]*sketch{
@@ -137,11 +172,13 @@ func TestNodesThatAreTwoLinksApart(t *testing.T) {
 	checkExamples(t, NoLoss, []example{
 		{"the other end lists it", served(190).observes("n2", 7, 190, subject).detouring(), Holds, ""},
 		{"it drops it", lacks(100, 101).detouring(), Violated, "n2"},
-		{"before it has found the detour", lacks(25, 40).detouring(), Holds, ""},
-		{"the system takes no detours", lacks(100, 101).promising(), Holds, ""},
-		{"the second link is cut", lacks(100, 101).onLinks(run.KindPartition, 60, 200, "n3", "n2").detouring(),
+		{"it drops it late", lacks(185, 186).detouring(), Violated, "n2"},
+		{"the system takes no detours", lacks(185, 186).promising(), Holds, ""},
+		{"but keeps a copy for three minutes", lacks(100, 101).promising(), Violated, "n2"},
+		{"a system promises less", lacks(25, 101), Holds, ""},
+		{"the second link is cut", lacks(185, 186).onLinks(run.KindPartition, 21, 200, "n3", "n2").detouring(),
 			Holds, ""},
-		{"the first link flaps", lacks(100, 101).onLinks(run.KindPartition, 60, 200, "n3", "n1").
+		{"the first link flaps", lacks(185, 186).onLinks(run.KindPartition, 21, 200, "n3", "n1").
 			with(func(s *run.Injection) { s.Period = 6 * time.Second }).detouring(), Holds, ""},
 	})
 	lingers := func() *sketch {

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,6 +30,8 @@ type Scripted struct {
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty" prefix:"n"`
+	// OwnTimeout, if not 0, replaces Load.Timeout for its requests over HTTP.
+	OwnTimeout time.Duration `json:"timeout_ns,omitempty"`
 	// Actions are the actions of its script, in chronological order.
 	Actions []Action `json:"deeds" key:"actions"`
 }
@@ -39,9 +42,9 @@ const pollTimeout = 500 * time.Millisecond
 // Timeout returns how long the client waits for an answer under a load.
 func (s Scripted) Timeout(l Load) time.Duration {
 	if slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Do != Observe }) {
-		return l.Timeout
+		return cmp.Or(s.OwnTimeout, l.Timeout)
 	}
-	return min(l.Timeout, pollTimeout)
+	return cmp.Or(s.OwnTimeout, min(l.Timeout, pollTimeout))
 }
 
 // Action is one step of a script, possibly repeated.
@@ -117,6 +120,9 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 	}
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
 		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
+	}
+	if isValid := s.OwnTimeout > 0 && s.Protocol != GRPC; s.OwnTimeout != 0 && !isValid {
+		complain(".timeout", "timeout is %v; it must be positive, and the protocol must be %q", s.OwnTimeout, HTTP)
 	}
 	for i, action := range s.Actions {
 		switch field := fmt.Sprintf(".actions[%d]", i); {

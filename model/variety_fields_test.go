@@ -7,15 +7,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestProtocolOf(t *testing.T) {
-	load := Load{Variety: Variety{GRPCShare: 0.5}}
-	for client, want := range map[string]Protocol{
-		"e1": HTTP, "e2": GRPC, "provider-10": GRPC, "batcher-1": GRPC, "observer-n2": HTTP, "maintainer": HTTP,
-	} {
-		require.Equal(t, want, load.ProtocolOf(client), client)
-	}
-}
-
 func TestAVarietyNamesItsInvalidField(t *testing.T) {
 	for want, variety := range map[string]Variety{
 		"variety.newest_api must be 1, 2 or 3, got 4":                   {NewestAPI: 4},

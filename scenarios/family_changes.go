@@ -48,12 +48,12 @@ func changeMembers() (all []Trial) {
 	last := Node(pairNodes)
 	for _, s := range []situation{
 		{
-			name: "while a node falls behind a snapshot", fault: new(Isolate(last)), compacts: true,
-			beside: model.Variety{Probe: model.ProbeNone, Sparse: true, Ballast: true, ChangesNamed: "persistent"},
-		},
-		{
 			name: "while a node is down", fault: new(Kill(last)),
 			beside: model.Variety{Probe: model.ProbeHTTP, Providers: 3, Extremes: true, Lapses: true},
+		},
+		{
+			name: "while a node falls behind a snapshot", fault: new(Isolate(last)), compacts: true,
+			beside: model.Variety{Probe: model.ProbeNone, Sparse: true, Ballast: true, ChangesNamed: "persistent"},
 		},
 		{
 			name: "while a node is cut off", fault: new(Isolate(last)),

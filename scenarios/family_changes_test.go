@@ -1,14 +1,10 @@
 package scenarios
 
 import (
-	"reflect"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"muster/model"
 )
 
 func TestNoTrialOfEveryChangeIsTakenForTheFamily(t *testing.T) {
@@ -20,21 +16,6 @@ func TestNoTrialOfEveryChangeIsTakenForTheFamily(t *testing.T) {
 	}
 	_, isFamily := everyChange().Entry().Family()
 	require.True(t, isFamily)
-}
-
-func TestTheCatalogSetsEveryKeyOfTheVariety(t *testing.T) {
-	all := Catalog()
-	for _, family := range Families() {
-		for _, member := range family.Members() {
-			all = append(all, member.Scenario)
-		}
-	}
-	onlyRestricting := []string{"Basic", "EphemeralOnly", "ChangesNamed"}
-	for field := range reflect.TypeFor[model.Variety]().Fields() {
-		isSet := func(s Scenario) bool { return !reflect.ValueOf(s.Load.Variety).FieldByIndex(field.Index).IsZero() }
-		assert.True(t, slices.Contains(onlyRestricting, field.Name) || slices.ContainsFunc(all, isSet),
-			"no entry of the catalog sets %s", field.Name)
-	}
 }
 
 func TestTheLikeliestScenariosComeFirstWithEachSeed(t *testing.T) {

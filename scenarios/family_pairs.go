@@ -159,27 +159,34 @@ func (f Fault) mayHide(later Fault) bool {
 func (p Plan) lastTime() time.Duration { return p[len(p)-1].At }
 
 // pairMembers returns a trial for each pair, for each long fault, and for each sort beside changes of the members.
-// Those whose sorts differ most come first.
-func pairMembers() (all []Trial) {
+// These three classes catch different bugs, so they take turns. In each, the sorts that disturb most come first.
+func pairMembers() []Trial {
 	sorts := faultSorts()
+	var pairs, long, ofMembers []Trial
 	for distance := len(sorts) - 1; distance >= 0; distance-- {
 		for i := range len(sorts) - distance {
-			all = append(all, pairTrial([2]faultSort{sorts[i], sorts[i+distance]}, len(all)))
+			pairs = append(pairs, pairTrial([2]faultSort{sorts[i], sorts[i+distance]}, len(pairs)))
 		}
 	}
-	var long []Trial
-	for _, sort := range sorts {
+	for turn, sort := range slices.Backward(sorts) {
 		for form, fault := range sort.forms(atLeader) {
 			if form == 0 || !fault.Kind.Stops() { // all stops look alike later
 				long = append(long, longTrial(sort, []target{atLeader, atFollower}[form%2], form))
 			}
 		}
-	}
-	var ofMembers []Trial
-	for turn, sort := range slices.Backward(sorts) {
 		ofMembers = append(ofMembers, memberTrial(sort, turn))
 	}
-	return slices.Concat(all[:len(all)/4], ofMembers, all[len(all)/4:len(all)/2], long, all[len(all)/2:])
+	return inTurns(pairs, long, ofMembers)
+}
+
+// inTurns returns the first trial of each class, then the second of each, and so on.
+func inTurns(classes ...[]Trial) (all []Trial) {
+	for i := 0; slices.ContainsFunc(classes, func(class []Trial) bool { return i < len(class) }); i++ {
+		for _, class := range classes {
+			all = append(all, class[min(i, len(class)):min(i+1, len(class))]...)
+		}
+	}
+	return all
 }
 
 // pairTrial returns the trial of a pair. A sort that meets itself also meets all features of the registry, and must

@@ -12,6 +12,9 @@ import (
 // pairObserveInterval is long, because the observers' lists would otherwise be most of the cost of a run.
 const pairObserveInterval = 4 * time.Second
 
+// pairTimeout is the usual timeout of the clients.
+const pairTimeout = 3 * time.Second
+
 // soon is how long after the start of a fault something changes that the fault is to hold up.
 const soon = 100 * time.Millisecond
 
@@ -24,7 +27,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	stable := plan.lastTime() + timing.Converge + time.Second
 	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
 	scripts := slices.Concat(oldClients(plan, stable), youngClients(stable), oppositeWriters(rounds, stable),
-		visitors(rounds, expired))
+		visitors(rounds, expired), impatientClients(plan[0].At))
 	for i := range scripts {
 		scripts[i].Number = i + 1
 	}
@@ -38,7 +41,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Load: model.Load{
 			EphemeralClients: 3, PersistentClients: 6, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
 			OperationsPerSecond: rate, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
-			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
+			Timeout: pairTimeout, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop,
 			Scripted: scripts, Silences: []model.Silence{silence},
 			Servers: 4, Outages: []model.Outage{
@@ -146,9 +149,9 @@ func youngClients(stable time.Duration) []model.Scripted {
 	return atEachOwner("young", model.GRPC, arrives, does(stable, model.ClientSilent))
 }
 
-// oppositeWriters returns a client for each node and each other owner. It registers just after each fault has begun,
-// and deregisters while that request may still be held up. Further clients make one write in each round, which stays.
-func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted) {
+// oppositeWriters returns clients that register just after each fault has begun, and deregister while that request may
+// still be held up. Others deregister just before the first fault, or make one write in each round, which stays.
+func oppositeWriters(rounds []Plan, stable time.Duration) []model.Scripted {
 	const later = 2 * time.Second
 	var brief []model.Action
 	lasting := []model.Action{registers}
@@ -159,17 +162,38 @@ func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted)
 		opposite := []model.Call{model.Deregister, model.Register}[i%2]
 		lasting = append(lasting, does(round.lastTime()+time.Second, opposite))
 	}
+	lasting = append(lasting, does(stable, model.Deregister)) // a script cannot leave a node that dies
+	leavesBefore := does(rounds[0][0].At-3*soon, model.Deregister)
+	return slices.Concat(forEachOtherOwner("brief", brief...), forEachOtherOwner("leaves-before", registers, leavesBefore),
+		atEachOwner("alternates", model.HTTP, lasting...))
+}
+
+// impatientClients returns a client for each owner, at another node. While the first fault may still go unnoticed, it
+// sends frequent heartbeats, and gives up on each as early as the load's most impatient clients. Then it dies.
+func impatientClients(faultAt time.Duration) (all []model.Scripted) {
+	until := faultAt + tightBounds.Converge
+	heartbeats := model.Action{At: faultAt + soon, Do: model.Heartbeat, Every: 2 * time.Second, Until: until}
+	for node := 1; node <= pairNodes; node++ {
+		client := script("impatient", node, scriptedService, 0, registers, heartbeats, does(until, model.ClientSilent))
+		client.Owner = node%pairNodes + 1
+		client.OwnTimeout = pairTimeout / 4
+		all = append(all, client)
+	}
+	return all
+}
+
+// forEachOtherOwner returns a client for each node and each other node that is responsible for it.
+func forEachOtherOwner(name string, actions ...model.Action) (all []model.Scripted) {
 	for node := 1; node <= pairNodes; node++ {
 		for owner := 1; owner <= pairNodes; owner++ {
 			if owner != node {
-				client := script(fmt.Sprintf("brief-for-%s", NodeName(owner)), node, scriptedService, 0, brief...)
+				client := script(fmt.Sprintf("%s-for-%s", name, NodeName(owner)), node, scriptedService, 0, actions...)
 				client.Owner = owner
 				all = append(all, client)
 			}
 		}
 	}
-	lasting = append(lasting, does(stable, model.Deregister)) // a script cannot leave a node that dies
-	return append(all, atEachOwner("alternates", model.HTTP, lasting...)...)
+	return all
 }
 
 // visitors returns clients that connect during a fault, and so have state that it has shaped. They hang up when the
@@ -177,9 +201,15 @@ func oppositeWriters(rounds []Plan, stable time.Duration) (all []model.Scripted)
 // leader's death, so that a copy of a lost connection differs from its successor.
 func visitors(rounds []Plan, leaderDies time.Duration) (all []model.Scripted) {
 	const inside = 1500 * time.Millisecond
+	const every = 45 * time.Second // without a change, a node answers from its cache, which hides what its timers do
 	var arrivals []time.Duration
-	for _, round := range rounds[:len(rounds)-1] {
-		arrivals = append(arrivals, round[0].At+inside)
+	for i, round := range rounds {
+		if i < len(rounds)-1 {
+			arrivals = append(arrivals, round[0].At+inside)
+		}
+		for at := round[0].At + every; at < round.expanded().lastTime()-every/2; at += every {
+			arrivals = append(arrivals, at)
+		}
 	}
 	arrivals = append(arrivals, rounds[len(rounds)-1].expanded().lastTime()-inside)
 	for i, at := range arrivals {

@@ -39,6 +39,27 @@ func TestASearchFindsADefectOnlyIfTheControlLacksIt(t *testing.T) {
 	require.True(t, slices.ContainsFunc(controls, fails))
 }
 
+func TestTheCatalogIsStoppedAtItsFirstFailure(t *testing.T) {
+	slow.Test(t, "it builds muster, and begins the catalog")
+	root, err := scenarios.ModuleRoot(".")
+	require.NoError(t, err)
+	d := &detector{muster: filepath.Join(t.TempDir(), "muster"), out: t.TempDir(), limit: time.Hour, jobs: 1, seed: 1}
+	require.NoError(t, scenarios.BuildProgram(t.Context(), root, "./cmd/muster", d.muster))
+	trial := catalogTrial{d, node{root, root}.withDefect("distro/skipSync")}
+	failure, err := trial.firstFailure(t.Context())
+	require.NoError(t, err)
+	require.NotEmpty(t, failure.properties)
+	folders, err := run.Find(filepath.Join(d.folder(trial.bug), "with"))
+	require.NoError(t, err)
+	require.Less(t, len(folders), len(scenarios.Catalog())/2)
+
+	d.limit = time.Nanosecond
+	trial.bug.changed = trial.bug.control
+	failure, err = trial.firstFailure(t.Context())
+	require.NoError(t, err)
+	require.Empty(t, failure.scenario)
+}
+
 func TestTheRuleForControls(t *testing.T) {
 	judged := func(durable, converged verdict.Outcome) reports.Result {
 		return reports.Result{Run: run.Run{Lasted: 1}, Judged: true, Verdicts: []verdict.Verdict{

@@ -91,7 +91,7 @@ func (m *Model) NewCheck(i *Instance, l *List) Check {
 	c.States.Add(i.Registrations.possible(l.WriteReading))
 	if i.IsEphemeral {
 		c.Sign = oldestSign(l.Origins, func(node int) *facts.Action {
-			sign := i.leases.Sign(node, l.View)
+			sign := m.keptWithConnection(i, i.leases.Sign(node, l.View), l.View)
 			own := i.OwnLeases.Sign(node, l.View)
 			if SentAt(own) > SentAt(sign) {
 				return own

@@ -46,6 +46,26 @@ func (all leases) Sign(node int, v facts.View) *facts.Action {
 	return own[begun-1].sign
 }
 
+// keptWithConnection returns the sign of life from which a node must count in a view, given that of its own lease.
+// With keepsCopies, the signs that the connection's node has got count too, even behind a cut, until Bounds.Orphaned
+// may have passed.
+func (m *Model) keptWithConnection(i *Instance, sign *facts.Action, v facts.View) *facts.Action {
+	if sign == nil || !i.HasConnection || !m.keepsCopies {
+		return sign
+	}
+	if v.Answered >= m.Soonest(sign.Invoked, m.Bounds.Orphaned-m.Bounds.Converge) {
+		return sign
+	}
+	for n := facts.Sent(i.Actions, sign.Invoked); n < facts.Sent(i.Actions, v.Asked); n++ {
+		next := &i.Actions[n]
+		isInTime := next.Returned < m.Soonest(sign.Invoked, i.Promises.UnhealthyAfter)
+		if facts.SignOfLife(*next) && next.Acknowledged() && next.Node == sign.Node && isInTime {
+			sign = next
+		}
+	}
+	return sign
+}
+
 // open returns the last lease of a node, or nil if that has ended.
 func (all leases) open(node int) *lease {
 	if own := all[node]; len(own) > 0 && own[len(own)-1].To == facts.Never {
@@ -74,8 +94,8 @@ type leaseTracker struct {
 	lastDueSigns []*facts.Action
 	// series holds, for each node, the first and the last of the signs that it has acknowledged without a break.
 	series []renewals
-	// discountsPauses is that trait.
-	discountsPauses bool
+	// discountsPauses is that trait, and keepsCopies that field of Model.
+	discountsPauses, keepsCopies bool
 }
 
 type renewals struct{ first, last *facts.Action }
@@ -87,6 +107,7 @@ func (m *Model) grantLeases(i *Instance, failures []time.Duration) {
 	l := &leaseTracker{Groups: m.Groups, Instance: i, withdrawnAt: -1, series: make([]renewals, len(m.Nodes))}
 	l.disconnectedAt = -1
 	l.discountsPauses = m.Traits.DiscountsPauses
+	l.keepsCopies = m.keepsCopies
 	l.lastDueSigns = make([]*facts.Action, len(m.Nodes))
 	var changes []reach.Change
 	for e := range m.Epochs[1:] {
@@ -316,7 +337,8 @@ func (l *leaseTracker) applyEpoch(before, e *reach.Epoch) {
 		held := l.leases.open(node)
 		broke := held != nil && !l.connects(e, held.sign)
 		lostTouch := held != nil && l.isSeparated(e, node, held.sign) && !l.isSeparated(before, node, held.sign)
-		if e.ResetNodes.Has(node) || broke || lostTouch {
+		mayDrop := lostTouch && !l.keepsCopies
+		if e.ResetNodes.Has(node) || broke || mayDrop {
 			l.leases.end(node, e.From)
 		}
 		last := l.series[node].last

@@ -30,8 +30,11 @@ type Model struct {
 	sightings map[facts.InstanceID][]sighting
 	// agreementPeriods caches the results of AgreementPeriods.
 	agreementPeriods map[Pair][]facts.Span
-	Traits           run.Traits
-	Services         map[model.Service]*Service
+	// keepsCopies is set if a node must keep the instances of a connection at a peer that it has lost. The trait
+	// AnyNodeServes promises that, unless a step changes which nodes are members.
+	keepsCopies bool
+	Traits      run.Traits
+	Services    map[model.Service]*Service
 	// ServiceNames are the keys of Services, sorted.
 	ServiceNames []model.Service
 }
@@ -95,6 +98,9 @@ func newModel(in history.Input) *Model {
 		Groups: reach.Of(in), Traits: in.Traits(), agreementPeriods: map[Pair][]facts.Span{},
 		Services: map[model.Service]*Service{}, disconnectTimes: map[string][]time.Duration{},
 	}
+	m.keepsCopies = m.Traits.AnyNodeServes && !slices.ContainsFunc(in.Plan.Injections, func(s run.Injection) bool {
+		return s.Kind.Has(run.ChangesMembers | run.FalsifiesMembers | run.ChangesAddress)
+	})
 	m.deaths = clientDeaths(in)
 	m.sightings = sightingsOf(m.Groups, in.Record(true).Observed())
 	m.unsettledPeriods = m.UnsettledPeriods()

@@ -40,20 +40,24 @@ func (g *Groups) cannotAwaitOwner(o *model.Operation, took facts.Span) bool {
 		return false
 	}
 	hasAdapted := g.Always(took, func(e *Epoch) bool { return e.adaptedNodes.Has(node) })
-	return timeout <= ownerPatience+g.ExtraTime(took, facts.ReadTrips) && !hasAdapted && !g.standsIn(node, o, took)
+	return timeout <= ownerPatience+g.ExtraTime(took, facts.ReadTrips) && !hasAdapted && !g.StandsIn(o, took)
 }
 
 func (g *Groups) mayBeForwarded(o *model.Operation) bool {
 	return o.Invoked.Ephemeral && o.Invoked.Instance != nil && !g.UsesConnection(o.Invoked.Client)
 }
 
-// standsIn reports whether an earlier attempt of a write has shown a node that the instance's owner does not answer.
+// StandsIn reports whether an earlier attempt of a write has shown its node that the instance's owner does not answer.
 // That is certain only if the node has lost one peer, and nothing has changed since.
-func (g *Groups) standsIn(node int, o *model.Operation, took facts.Span) bool {
+func (g *Groups) StandsIn(o *model.Operation, took facts.Span) bool {
+	node, isKnown := g.Numbers[history.NodeOf(o)]
+	if !isKnown || !g.anyNodeServes || !g.mayBeForwarded(o) || o.Invoked.Call == model.Update {
+		return false
+	}
 	peers := g.Epochs[g.At(took.From)].CertainPeers[node]
 	hasLostOnePeer := func(e *Epoch) bool {
 		isCertain := e.CertainPeers[node] == peers && e.PossiblePeers[node] == peers
-		return isCertain && e.RunningNodes.Has(node) && e.Members.Minus(peers).Size() == 1
+		return isCertain && e.ServingNodes[g.Homes[o.Invoked.Client]].Has(node) && e.Members.Minus(peers).Size() == 1
 	}
 	return slices.ContainsFunc(g.unansweredWrites[o.Invoked.Client], func(earlier *model.Operation) bool {
 		since := facts.Span{From: earlier.Invoked.T, To: took.To}
@@ -68,7 +72,8 @@ func (g *Groups) standsIn(node int, o *model.Operation, took facts.Span) bool {
 func (g *Groups) findUnansweredWrites(in history.Input) {
 	g.unansweredWrites = map[string][]*model.Operation{}
 	for _, o := range in.Operations() {
-		if g.mayBeForwarded(o) && o.Completed.Phase == model.Unknown && o.Completed.Status == 0 {
+		isUnanswered := o.Completed.Phase == model.Unknown && o.Completed.Status == 0
+		if isUnanswered && g.mayBeForwarded(o) && o.Invoked.Call != model.Update { // only the owner serves an update
 			g.unansweredWrites[o.Invoked.Client] = append(g.unansweredWrites[o.Invoked.Client], o)
 		}
 	}

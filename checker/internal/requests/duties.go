@@ -64,7 +64,7 @@ func cripples(s run.Injection, exit run.Exit) bool {
 // owes reports whether a node has to serve an operation throughout a period.
 func (d *Duties) owes(o *model.Operation, period facts.Span) bool {
 	exitedInCalm := slices.Contains(d.exited, history.NodeOf(o)) && d.Calm(period)
-	return d.MustAnswer(o, period) || exitedInCalm
+	return d.MustAnswer(o, period) || d.StandsIn(o, period) || exitedInCalm
 }
 
 // owesInTheEnd reports whether a node would have to serve an operation once all bounds have passed.

@@ -35,7 +35,7 @@ func addUnreplicated(c *allowed.Check, s *allowed.States, observed []*facts.View
 		case !c.Instance.IsEphemeral || !found || died > c.List.Answered:
 			return false
 		case a.Call == model.Deregister:
-			return !reachedAll(c, a, observed, died)
+			return !reachedAll(c, a, observed, died) && !hasReceipt(c, a)
 		}
 		since := c.List.View // a viewer that had it before the death, and has run since, has not lost it
 		since.Asked = min(died-1, c.List.Asked)
@@ -55,6 +55,16 @@ func addUnreplicated(c *allowed.Check, s *allowed.States, observed []*facts.View
 	if slices.ContainsFunc(sent[facts.Sent(sent, safe):], lost) {
 		s.TimerStarts.From = min(s.TimerStarts.From, safe)
 	}
+}
+
+// hasReceipt reports whether a list comes from the node that has acknowledged a write over HTTP, and has run since.
+// Under the trait AnyNodeServes, that node learns the result from the owner's answer.
+func hasReceipt(c *allowed.Check, write facts.Action) bool {
+	g := c.Groups
+	node, isKnown := g.Numbers[write.Node]
+	isOwn := isKnown && write.Acknowledged() && c.List.Origins == reach.SetOf(node)
+	return isOwn && c.Model.Traits.AnyNodeServes && !g.UsesConnection(write.Client) &&
+		!g.HasRestarted(node, facts.Span{From: write.Invoked, To: c.List.Answered})
 }
 
 // reachedAll reports whether every node was seen to apply a deregistration by a time: it listed the instance after the

@@ -1,6 +1,7 @@
 package fit
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/internal/runner/system"
+	"muster/model"
 	"muster/model/run"
 	"muster/registries/etcd"
 	"muster/scenarios"
@@ -28,7 +30,7 @@ func TestBuiltInScenariosGetHarshSettingsAndKeepTheirBounds(t *testing.T) {
 	require.Equal(t, 50*time.Millisecond, s.Cluster.UnevenLinks)
 	require.Contains(t, omitted, run.Omission{
 		Kind: run.Applied, What: "harsh settings", OfDefault: true,
-		Why: "the strict disk, the smallest sizes, rival writers and uneven links",
+		Why: "the strict disk, the smallest sizes, rival writers, clients that differ and uneven links",
 	})
 	original := found(t, "leader-isolated")
 	require.Equal(t, original.Bounds, s.Bounds)
@@ -60,6 +62,69 @@ func TestWhatAScenarioSetsIsNotMadeHarsher(t *testing.T) {
 	require.NotContains(t, s.Cluster.Settings, "snapshot-every")
 	s, _ = adapted(t, system.OwnNode(), "lost-changes")
 	require.Zero(t, s.Load.Variety.Rivals, "it has no persistent clients")
+}
+
+func TestClientsDifferAsFarAsTheSystemLetsThem(t *testing.T) {
+	variety := func(d system.Description) model.Variety {
+		s, _ := adapted(t, d, "leader-killed")
+		require.NoError(t, s.Validate())
+		require.True(t, s.Load.Variety.Timeouts && s.Load.Variety.Retries)
+		return s.Load.Variety
+	}
+	own := variety(system.OwnNode())
+	require.True(t, own.Roaming)
+	require.Positive(t, own.GRPCShare)
+
+	oldProfile, overHTTP := system.OwnNode(), system.OwnNode()
+	oldProfile.Server.Profile = scenarios.Nacos1
+	overHTTP.Clients.Protocol = model.HTTP
+	foreign := system.Node(system.Program{Package: t.TempDir()})
+	for _, d := range []system.Description{oldProfile, overHTTP, foreign, system.Registry(etcd.Registry{}, "")} {
+		require.Zero(t, variety(d).GRPCShare)
+	}
+}
+
+func TestTheSeedChoosesWhichClientsDiffer(t *testing.T) {
+	s, _ := adapted(t, system.OwnNode(), "calm")
+	turn := func(s scenarios.Scenario, seed uint64) (scenarios.Scenario, int) {
+		resolved, err := scenarios.Resolve(s, seed)
+		require.NoError(t, err)
+		return resolved.Scenario(), resolved.Scenario().Load.Variety.Turn
+	}
+	turns := map[int]bool{}
+	for seed := range uint64(20) {
+		stored, chosen := turn(s, seed)
+		turns[chosen] = true
+		_, again := turn(stored, seed+1)
+		require.Equal(t, chosen, again, "a stored run keeps its clients")
+	}
+	require.Greater(t, len(turns), 6)
+}
+
+func TestTheCatalogSetsEveryKeyOfTheVariety(t *testing.T) {
+	var all []model.Variety
+	add := func(s scenarios.Scenario) {
+		resolved, err := scenarios.Resolve(s, 1)
+		require.NoError(t, err)
+		all = append(all, resolved.Scenario().Load.Variety)
+	}
+	for _, s := range scenarios.Catalog() {
+		fitted, _ := adapted(t, system.OwnNode(), s.Name)
+		add(fitted)
+	}
+	for _, family := range scenarios.Families() {
+		members, err := Members(system.OwnNode(), family)
+		require.NoError(t, err)
+		for _, member := range members {
+			add(member.Scenario)
+		}
+	}
+	onlyRestricting := []string{"Basic", "EphemeralOnly"}
+	for field := range reflect.TypeFor[model.Variety]().Fields() {
+		isSet := func(v model.Variety) bool { return !reflect.ValueOf(v).FieldByIndex(field.Index).IsZero() }
+		require.True(t, slices.Contains(onlyRestricting, field.Name) || slices.ContainsFunc(all, isSet),
+			"no entry of the catalog sets %s", field.Name)
+	}
 }
 
 func TestHarshSettingsFollowWhatASystemDeclares(t *testing.T) {
