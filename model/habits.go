@@ -36,14 +36,8 @@ func (l Load) ProtocolOf(client string) Protocol {
 	return HTTP
 }
 
-// TimeoutOf returns how long a client waits for an answer; see Variety.Timeouts. It leaves out that clients which only
-// observe may give up sooner.
+// TimeoutOf returns how long a client that is not scripted waits for an answer; see Variety.Timeouts.
 func (l Load) TimeoutOf(client string) time.Duration {
-	for i := range l.Scripted {
-		if s := &l.Scripted[i]; s.OwnTimeout > 0 && s.Name == client {
-			return s.OwnTimeout
-		}
-	}
 	if !l.Variety.Timeouts {
 		return l.Timeout
 	}

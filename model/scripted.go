@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,8 +29,6 @@ type Scripted struct {
 	// Owner is the number of the node that must be responsible for its instances while all nodes are up. Their ports
 	// are chosen accordingly. 0 means any node.
 	Owner int `json:"owner,omitempty" prefix:"n"`
-	// OwnTimeout, if not 0, replaces Load.Timeout for its requests over HTTP.
-	OwnTimeout time.Duration `json:"timeout_ns,omitempty"`
 	// Actions are the actions of its script, in chronological order.
 	Actions []Action `json:"deeds" key:"actions"`
 }
@@ -42,9 +39,9 @@ const pollTimeout = 500 * time.Millisecond
 // Timeout returns how long the client waits for an answer under a load.
 func (s Scripted) Timeout(l Load) time.Duration {
 	if slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Do != Observe }) {
-		return cmp.Or(s.OwnTimeout, l.Timeout)
+		return l.Timeout
 	}
-	return cmp.Or(s.OwnTimeout, min(l.Timeout, pollTimeout))
+	return min(l.Timeout, pollTimeout)
 }
 
 // Action is one step of a script, possibly repeated.
@@ -120,9 +117,6 @@ func (s Scripted) problems(path string) (wrong fieldErrors) {
 	}
 	if s.Protocol != "" && s.Protocol != HTTP && s.Protocol != GRPC {
 		complain(".protocol", "protocol %q: must be %q or %q", s.Protocol, HTTP, GRPC)
-	}
-	if isValid := s.OwnTimeout > 0 && s.Protocol != GRPC; s.OwnTimeout != 0 && !isValid {
-		complain(".timeout", "timeout is %v; it must be positive, and the protocol must be %q", s.OwnTimeout, HTTP)
 	}
 	for i, action := range s.Actions {
 		switch field := fmt.Sprintf(".actions[%d]", i); {

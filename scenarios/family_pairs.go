@@ -216,7 +216,11 @@ func longTrial(sort faultSort, t target, form int) Trial {
 	place := fmt.Sprintf("%s (%s of %s), beyond all timers", sort.name, fault.Kind, words.ListOf(roles))
 	return timedTrial(place, func(timing Timing) Scenario {
 		step := sort.step(t, form, pairFrom, pairFrom+timing.Longest+2*timing.Converge)
-		return aroundFaults([]Plan{{step}}, timing)
+		s := aroundFaults([]Plan{{step}}, timing)
+		if fault.Kind.Has(run.Pauses) { // only a silent node makes its clients and peers wait
+			return withImpatientClients(s)
+		}
+		return s
 	})
 }
 

@@ -12,9 +12,6 @@ import (
 // pairObserveInterval is long, because the observers' lists would otherwise be most of the cost of a run.
 const pairObserveInterval = 4 * time.Second
 
-// pairTimeout is the usual timeout of the clients.
-const pairTimeout = 3 * time.Second
-
 // soon is how long after the start of a fault something changes that the fault is to hold up.
 const soon = 100 * time.Millisecond
 
@@ -27,7 +24,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 	stable := plan.lastTime() + timing.Converge + time.Second
 	expired := stable + bounds.RemovedAfter + bounds.ExpirySlack + pairWatch
 	scripts := slices.Concat(oldClients(plan, stable), youngClients(stable), oppositeWriters(rounds, stable),
-		visitors(rounds, expired), impatientClients(plan[0].At))
+		visitors(rounds, expired))
 	for i := range scripts {
 		scripts[i].Number = i + 1
 	}
@@ -41,7 +38,7 @@ func aroundFaults(rounds []Plan, timing Timing) Scenario {
 		Load: model.Load{
 			EphemeralClients: 3, PersistentClients: 6, EphemeralServices: 1, PersistentServices: 1, Subscribers: 2,
 			OperationsPerSecond: rate, ReadShare: 0.5, ReadModes: []model.ReadMode{model.ReadLinearizable},
-			Timeout: pairTimeout, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
+			Timeout: 3 * time.Second, BeatInterval: heartbeatEvery, ObserveInterval: pairObserveInterval,
 			RandomPhases: true, WarmUp: warmUp, Stop: stop,
 			Scripted: scripts, Silences: []model.Silence{silence},
 			Servers: 4, Outages: []model.Outage{
@@ -80,6 +77,20 @@ func withHabits(s Scenario, turn int) Scenario {
 	if turn%5 == 0 {
 		s.Cluster = s.Cluster.WithAccounts()
 		s.Cluster.Accounts.Login = Login{Name: "nacos", Password: "nacos"} // servers need an administrator
+	}
+	return s
+}
+
+// withImpatientClients lets all clients give up early. One that waits would make a node notice a silent peer for all of
+// them. While the first fault may go unnoticed, further clients send frequent heartbeats that their nodes must forward.
+func withImpatientClients(s Scenario) Scenario {
+	s.Load.Timeout /= 4
+	from := s.Plan[0].At
+	until := from + tightBounds.Converge
+	heartbeats := model.Action{At: from + soon, Do: model.Heartbeat, Every: 2 * time.Second, Until: until}
+	for _, client := range forEachOtherOwner("forwarded", registers, heartbeats, does(until, model.ClientSilent)) {
+		client.Number = len(s.Load.Scripted) + 1
+		s.Load.Scripted = append(s.Load.Scripted, client)
 	}
 	return s
 }
@@ -166,20 +177,6 @@ func oppositeWriters(rounds []Plan, stable time.Duration) []model.Scripted {
 	leavesBefore := does(rounds[0][0].At-3*soon, model.Deregister)
 	return slices.Concat(forEachOtherOwner("brief", brief...), forEachOtherOwner("leaves-before", registers, leavesBefore),
 		atEachOwner("alternates", model.HTTP, lasting...))
-}
-
-// impatientClients returns a client for each owner, at another node. While the first fault may still go unnoticed, it
-// sends frequent heartbeats, and gives up on each as early as the load's most impatient clients. Then it dies.
-func impatientClients(faultAt time.Duration) (all []model.Scripted) {
-	until := faultAt + tightBounds.Converge
-	heartbeats := model.Action{At: faultAt + soon, Do: model.Heartbeat, Every: 2 * time.Second, Until: until}
-	for node := 1; node <= pairNodes; node++ {
-		client := script("impatient", node, scriptedService, 0, registers, heartbeats, does(until, model.ClientSilent))
-		client.Owner = node%pairNodes + 1
-		client.OwnTimeout = pairTimeout / 4
-		all = append(all, client)
-	}
-	return all
 }
 
 // forEachOtherOwner returns a client for each node and each other node that is responsible for it.

@@ -341,8 +341,7 @@ var notes = withObjectives(map[string]note{
 	"load.scripted.protocol": {values: protocols, says: "The default is `http`."},
 	"load.scripted.node": {required: true, positive: true,
 		says: "The node that it asks. Over gRPC it fails over to others."},
-	"load.scripted.timeout": {says: "Replaces `load.timeout` for its requests. It needs the protocol `http`."},
-	"load.scripted.pinned":  {says: "Prevents that failover."},
+	"load.scripted.pinned": {says: "Prevents that failover."},
 	"load.scripted.service": {positive: true,
 		says: "The service that it uses, or the namespace that it creates or deletes. Only `send` and `silent` " +
 			"need none."},

@@ -167,9 +167,6 @@ func (d *draft) drawScripts(busy time.Duration) {
 		if d.nacos2() && s.Ephemeral && d.chance(0.5) {
 			s.Protocol, s.Pinned = model.GRPC, d.chance(0.5)
 		}
-		if d.Load.Variety.Timeouts && s.Protocol != model.GRPC {
-			s.OwnTimeout = d.Load.Timeout / 2
-		}
 		from := d.Load.WarmUp + d.duration(2*time.Second, 8*time.Second)
 		s.Actions = d.drawActions(s, from, d.duration(from+5*time.Second, busy))
 		d.Load.Scripted = append(d.Load.Scripted, s)

@@ -90,7 +90,7 @@ func withRivals(load model.Load, count int) model.Load {
 func withDifferentClients(d system.Description, s scenarios.Scenario) scenarios.Scenario {
 	load := &s.Load
 	v := &load.Variety
-	v.Timeouts = true
+	v.Timeouts = load.Timeout == catalogTimeout
 	v.Retries = load.Retry == model.Retry{}
 	staysAtItsNode := d.Design.Bound || d.Design.Sessions
 	v.Roaming = !staysAtItsNode
@@ -147,7 +147,7 @@ func describeHarshSettings(s scenarios.Scenario) []run.Omission {
 	add(s.Cluster.Disk.Reorders(), "the "+string(s.Cluster.Disk)+" disk")
 	add(len(s.Cluster.Settings) > 0, "the smallest sizes")
 	add(s.Load.Variety.Rivals > 0, "rival writers")
-	add(s.Load.Variety.Timeouts, "clients that differ")
+	add(s.Load.Variety.Timeouts || s.Load.Variety.Retries, "clients that differ")
 	add(s.Cluster.UnevenLinks > 0, "uneven links")
 	if len(parts) == 0 {
 		return nil
