@@ -82,6 +82,9 @@ func (s Scenario) withDrawnPlan(seed uint64) Scenario {
 	}
 	s.Plan = append(p.Finish(s.Draw.From), ending...)
 	s.Draw = nil
+	if s.Harsh && s.IsBuiltIn() && run.AnyHas(s.Plan.Kinds(), run.DelaysPackets) {
+		s.Cluster.Settings = nil // with the smallest sizes, a message for each client would outlast the bounds
+	}
 	for i := range s.Plan { // a random fault may hit a link without traffic, or a node that is down
 		s.Plan[i].Fault.Optional = !s.Plan[i].Fault.Kind.Ends()
 	}

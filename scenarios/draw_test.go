@@ -136,3 +136,18 @@ func TestDrawnFaultsAreOptional(t *testing.T) {
 		require.Equal(t, !step.Fault.Kind.Ends(), step.Fault.Optional, step)
 	}
 }
+
+func TestADrawnSlowLinkGetsTheUsualSizes(t *testing.T) {
+	s, err := Find("anything-goes")
+	require.NoError(t, err)
+	s.Harsh = true
+	s.Cluster.Settings = map[string]string{"sync-clients": "1"}
+	seen := map[bool]bool{}
+	for seed := range uint64(40) {
+		drawn := s.withDrawnPlan(seed)
+		isSlow := run.AnyHas(drawn.Plan.Kinds(), run.DelaysPackets)
+		require.Equal(t, isSlow, drawn.Cluster.Settings == nil, "seed %d", seed)
+		seen[isSlow] = true
+	}
+	require.Len(t, seen, 2)
+}

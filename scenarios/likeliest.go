@@ -5,10 +5,12 @@ import (
 	"slices"
 )
 
-// likeliest names the scenarios that have caught bugs of tools/patches/subtle. The short ones come first.
+// likeliest names the scenarios that catch bugs of tools/patches/subtle, in the order of the bugs per CPU second that
+// each adds to those before it.
 var likeliest = []string{
-	"prompt-changes", "crash-restart", "far-leader", "connections-silent", "members-change", "connections-move",
-	"unlisted-node", "full-disk",
+	"prompt-changes", "members-change", "crash-restart", "one-way-cut", "connections-silent",
+	"connections-prompt-changes", "full-disk", "unlisted-node", "torn-write", "far-leader", "clock-storm",
+	"connections-long-quiet",
 }
 
 // SortLikeliestFirst sorts jobs by their seeds, and then puts first the scenarios that most often show a bug.
