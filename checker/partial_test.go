@@ -172,13 +172,12 @@ func TestNodesThatAreTwoLinksApart(t *testing.T) {
 	checkExamples(t, NoLoss, []example{
 		{"the other end lists it", served(190).observes("n2", 7, 190, subject).detouring(), Holds, ""},
 		{"it drops it", lacks(100, 101).detouring(), Violated, "n2"},
-		{"it drops it late", lacks(185, 186).detouring(), Violated, "n2"},
-		{"the system takes no detours", lacks(185, 186).promising(), Holds, ""},
-		{"but keeps a copy for three minutes", lacks(100, 101).promising(), Violated, "n2"},
+		{"the system takes no detours", lacks(100, 101).promising(), Holds, ""},
+		{"but keeps a copy for a while", lacks(50, 51).promising(), Violated, "n2"},
 		{"a system promises less", lacks(25, 101), Holds, ""},
-		{"the second link is cut", lacks(185, 186).onLinks(run.KindPartition, 21, 200, "n3", "n2").detouring(),
+		{"the second link is cut", lacks(120, 121).onLinks(run.KindPartition, 60, 200, "n3", "n2").detouring(),
 			Holds, ""},
-		{"the first link flaps", lacks(185, 186).onLinks(run.KindPartition, 21, 200, "n3", "n1").
+		{"the first link flaps", lacks(120, 121).onLinks(run.KindPartition, 60, 200, "n3", "n1").
 			with(func(s *run.Injection) { s.Period = 6 * time.Second }).detouring(), Holds, ""},
 	})
 	lingers := func() *sketch {

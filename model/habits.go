@@ -8,9 +8,9 @@ import (
 )
 
 // Clients differ in their protocols and timeouts. Checkers must know both, so they follow from a client's name: the
-// clients of each kind take the choices in turn, and Variety.Turn says where they begin. Every run thus has all choices.
+// clients of each kind take the choices in turn, and Variety.Turn says where they begin. So a run has all choices.
 
-// Turns is the number of values of Variety.Turn. The choices repeat after it if half or a third of the clients use gRPC.
+// Turns is the number of values of Variety.Turn. With a half or a third on gRPC, the choices then repeat.
 const Turns = 18
 
 // place returns the kind of a client, such as "e" or "rival-", and its number plus Variety.Turn. The clients that
@@ -45,9 +45,20 @@ func (l Load) TimeoutOf(client string) time.Duration {
 	if !exists || !slices.Contains([]string{"e", "p", "rival-"}, kind) || l.ProtocolOf(client) == GRPC {
 		return l.Timeout
 	}
-	choices := [...]time.Duration{l.Timeout, l.Timeout / 4, 3 * l.Timeout}
+	choices := [...]time.Duration{l.Timeout, l.Timeout / 4, l.LongestTimeout()}
 	placeOverHTTP := place - int(float64(place)*l.Variety.GRPCShare)
 	return choices[placeOverHTTP%len(choices)]
+}
+
+// KeepsProtocols reports whether the load cannot change its protocol, because scripts or changes have chosen theirs.
+func (l Load) KeepsProtocols() bool { return l.OnlyScripted() || l.Variety.ChangesAt > 0 }
+
+// LongestTimeout returns the maximum of [Load.TimeoutOf].
+func (l Load) LongestTimeout() time.Duration {
+	if l.Variety.Timeouts {
+		return 3 * l.Timeout
+	}
+	return l.Timeout
 }
 
 // Mixed reports whether only some clients use gRPC, apart from scripted ones.

@@ -82,7 +82,8 @@ type Effect struct {
 	MaxLease time.Duration
 	// Orphaned, if not zero, is how long nodes keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration
-	// Retained, if not zero, is the shortest time for which nodes keep empty services and unused overrides.
+	// Retained, if not zero, is the shortest time for which nodes keep empty services, unused overrides and the
+	// connections of a lost node.
 	Retained time.Duration
 	// EmptyService and UnusedOverride are how much longer than usual nodes may keep such services and overrides.
 	EmptyService, UnusedOverride time.Duration

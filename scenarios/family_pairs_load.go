@@ -175,8 +175,8 @@ func oppositeWriters(rounds []Plan, stable time.Duration) []model.Scripted {
 	}
 	lasting = append(lasting, does(stable, model.Deregister)) // a script cannot leave a node that dies
 	leavesBefore := does(rounds[0][0].At-3*soon, model.Deregister)
-	return slices.Concat(forEachOtherOwner("brief", brief...), forEachOtherOwner("leaves-before", registers, leavesBefore),
-		atEachOwner("alternates", model.HTTP, lasting...))
+	return slices.Concat(forEachOtherOwner("brief", brief...),
+		forEachOtherOwner("leaves-before", registers, leavesBefore), atEachOwner("alternates", model.HTTP, lasting...))
 }
 
 // forEachOtherOwner returns a client for each node and each other node that is responsible for it.

@@ -427,7 +427,8 @@ func (s Scenario) problems() []problem {
 		complain("load.stop", "load: stops at %v, but the run lasts only %v", s.Load.Stop, s.Lasts)
 	}
 	if field := s.Load.Variety.NeedsNacos2(); field != "" && slices.Contains(s.Profiles, Nacos1) {
-		complain("load.variety."+field, "variety.%s needs the profile %s; remove it, or %s", field, Nacos2, Nacos1)
+		complain("load.variety."+field, "variety.%s needs the profile %s; remove it, or drop the profile %s",
+			field, Nacos2, Nacos1)
 	}
 	if at := s.Load.Variety.ChangesAt; at > 0 && at+model.ChangesWithin >= s.Lasts {
 		complain("load.variety.changes_at", "load: the changes end at %v, but the run lasts only %v",

@@ -13,10 +13,10 @@ import (
 const subscribersOver = 3
 
 // Over returns the scenario with clients that speak another protocol. It adapts bounds and expectations to that
-// protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams. Scripted clients
-// keep their own protocol, so a scenario with only scripted clients is returned as it is.
+// protocol. For gRPC it also adds subscribers and drops the faults that affect only datagrams. A load that
+// [model.Load.KeepsProtocols] stays as it is.
 func (s Scenario) Over(protocol model.Protocol) Scenario {
-	if s.Load.OnlyScripted() {
+	if s.Load.KeepsProtocols() {
 		return s
 	}
 	if s.Load.Protocol != model.GRPC && protocol == model.GRPC {

@@ -166,7 +166,8 @@ type Bounds struct {
 	MaxLease time.Duration `json:"max_lease_ns,omitempty"`
 	// Orphaned: how long nodes may keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
-	// Retained: how long nodes keep an empty service, and the overrides of an instance that has left, at least.
+	// Retained: how long nodes keep an empty service, the overrides of an instance that has left, and the connections
+	// of a node from which they are cut off, at least.
 	Retained time.Duration `json:"retained_ns,omitempty"`
 	// EmptyService and UnusedOverride: how long nodes keep such a service and such overrides at most.
 	EmptyService   time.Duration `json:"empty_service_ns,omitempty"`

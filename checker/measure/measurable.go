@@ -119,7 +119,7 @@ func beyondReach(in history.Input, name verdict.Property, limit float64) conclud
 	}
 	switch name {
 	case "write_latency", "read_latency":
-		if timeout := reach.Of(in).Load.Timeout; timeout > 0 && limit >= milliseconds(timeout) {
+		if timeout := reach.Of(in).Load.LongestTimeout(); timeout > 0 && limit >= milliseconds(timeout) {
 			return notMeasurable("clients give up after %s, so no successful call can exceed the limit; "+
 				"lower it, or raise load.timeout", words.Bound(timeout))
 		}

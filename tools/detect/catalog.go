@@ -112,8 +112,9 @@ func refutingRun(out string, seen map[run.Folder]bool) *reports.Result {
 // confirm returns the properties that a run has failed. It is an error if its entry also fails without the bug.
 func (t catalogTrial) confirm(ctx context.Context, broken reports.Result) (properties string, _ error) {
 	// All bugs share this folder, so muster makes the run only once.
-	out := filepath.Join(t.out, "_without", broken.Run.Scenario)
-	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, fmt.Sprint("--seed=", t.seed), broken.Run.Scenario)
+	out := filepath.Join(t.out, "_without", filepath.Base(string(broken.Folder)))
+	seed := fmt.Sprint("--seed=", t.seed)
+	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, seed, broken.Run.Scenario)
 	if err != nil {
 		return "", err
 	}

@@ -61,7 +61,8 @@ func (g *Groups) StandsIn(o *model.Operation, took facts.Span) bool {
 	}
 	return slices.ContainsFunc(g.unansweredWrites[o.Invoked.Client], func(earlier *model.Operation) bool {
 		since := facts.Span{From: earlier.Invoked.T, To: took.To}
-		isRepeated := earlier.Invoked.Node == o.Invoked.Node && earlier.Invoked.Instance.Key() == o.Invoked.Instance.Key()
+		isRepeated := earlier.Invoked.Node == o.Invoked.Node && earlier.Invoked.Service == o.Invoked.Service &&
+			earlier.Invoked.Instance.Key() == o.Invoked.Instance.Key()
 		gaveUpAt := g.Latest(since.From, ownerPatience) + g.ExtraTime(since, facts.ReadTrips)
 		isInTime := gaveUpAt <= took.From && took.To <= g.Soonest(since.From, standInFor)
 		return isRepeated && isInTime && g.Always(since, hasLostOnePeer)

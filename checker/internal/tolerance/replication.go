@@ -63,7 +63,12 @@ func hasReceipt(c *allowed.Check, write facts.Action) bool {
 	g := c.Groups
 	node, isKnown := g.Numbers[write.Node]
 	isOwn := isKnown && write.Acknowledged() && c.List.Origins == reach.SetOf(node)
-	return isOwn && c.Model.Traits.AnyNodeServes && !g.UsesConnection(write.Client) &&
+	// The node cannot order it after a registration at another node that came only just before.
+	unordered := g.Earliest(write.Invoked, time.Second)
+	followsRegistration := slices.ContainsFunc(c.SentBy(), func(a facts.Action) bool {
+		return a.Call == model.Register && a.Node != write.Node && a.Returned >= unordered
+	})
+	return isOwn && !followsRegistration && c.Model.Traits.AnyNodeServes && !g.UsesConnection(write.Client) &&
 		!g.HasRestarted(node, facts.Span{From: write.Invoked, To: c.List.Answered})
 }
 

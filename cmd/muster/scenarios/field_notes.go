@@ -412,7 +412,8 @@ var notes = withObjectives(map[string]note{
 	"load.variety.grpc_share": {
 		says: "The share of clients that use gRPC although `protocol` is `http`. Observers and steady calls do not. " +
 			"It needs `nacos2`."},
-	"load.variety.retries":     {says: "Each client draws when and where it repeats a failed request."},
+	"load.variety.retries": {
+		says: "Each client draws when and where it repeats a failed request. It excludes `retry`."},
 	"load.variety.roaming":     {says: "Half of the HTTP clients pick a random node after each write or heartbeat."},
 	"load.variety.subscribing": {says: "Clients that register over gRPC also subscribe on that connection."},
 	"load.variety.leases": {
@@ -427,16 +428,18 @@ var notes = withObjectives(map[string]note{
 			"checks them as `busy` in the first namespace, and by TCP in the one that `load.servers_also_in` names. " +
 			"With `none`, which needs `nacos2`, they report their own health."},
 	"load.variety.changes_at": {says: "When clients begin to make [every change](families.md#every-change), each in " +
-		"a service of its own. They first write the old states, so set this about 20s after `warm_up`. The changes " +
-		"take 8s. They ignore `stop`, bring both protocols, and need the profile `nacos2`."},
-	"load.variety.changes_named": {says: "Keeps only the changes whose names contain this, such as `weight-zero`."},
+		"a service of its own. They first write the old states, which takes 8s, so set this about 20s after `warm_up`. " +
+		"The changes take 8s too. They ignore `stop` and `--protocol`. Unless `changes_named` begins with `http-`, " +
+		"they use both protocols, and need the profile `nacos2`."},
+	"load.variety.changes_named": {says: "Keeps only the changes whose names contain this in any case, such as " +
+		"`weight-zero`."},
 	"load.variety.canary_at": {says: "When a client at each node reads, writes and rereads a persistent service," +
 		" for `available`."},
 
 	"load.variety.timeouts": {says: "Ephemeral clients, persistent clients and rivals wait for a quarter of " +
 		"`timeout`, all of it, or three times as long, unless they use gRPC."},
-	"load.variety.turn": {says: "Shifts which clients `grpc_share` and `timeouts` select. With `timeouts`, the seed " +
-		"chooses it unless it is set."},
+	"load.variety.turn": {maximum: model.Turns,
+		says: "Shifts which clients `grpc_share` and `timeouts` select. With `timeouts`, 0 lets the seed choose."},
 	"load.variety.omissions": {
 		says: "Clients leave out optional parameters that have their default, and write others in another form. With " +
 			"`patches`, partial updates leave out the values that are to stay."},
@@ -534,8 +537,8 @@ var notes = withObjectives(map[string]note{
 		says: "When nodes remove a silent HTTP instance at the latest, whatever lease it has."},
 	"bounds.orphaned": withDefault("How long nodes may keep the gRPC instances of a node that they have lost.",
 		bounds.Orphaned),
-	"bounds.retained": withDefault("How long nodes keep an empty service, and the overrides of a departed instance, "+
-		"at least.", bounds.Retained),
+	"bounds.retained": withDefault("How long nodes keep an empty service, the overrides of a departed instance, "+
+		"and the gRPC instances of a node from which they are cut off, at least.", bounds.Retained),
 	"bounds.empty_service": withDefault("How long nodes keep an empty service at most.", bounds.EmptyService),
 	"bounds.recover": withDefault("How long a provider may stay unlisted, or a consumer out of date, without a fault.",
 		bounds.Recover),

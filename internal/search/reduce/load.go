@@ -23,7 +23,9 @@ func withLoad(s scenarios.Scenario, change func(*model.Load)) scenarios.Scenario
 type loadPart func(*model.Load)
 
 // notParts are the fields that cannot be cleared alone. The first four limit a load, so that would enlarge it.
-var notParts = []string{"Basic", "EphemeralOnly", "NoProgress", "ChangesNamed", "ChangesAt", "QuietFrom", "QuietFor"}
+var notParts = []string{
+	"Basic", "EphemeralOnly", "NoProgress", "ChangesNamed", "ChangesAt", "QuietFrom", "QuietFor", "Turn",
+}
 
 // partsOf returns the parts that a scenario's load has. A part follows those that it needs.
 func partsOf(s scenarios.Scenario) []loadPart {
@@ -37,6 +39,11 @@ func partsOf(s scenarios.Scenario) []loadPart {
 		func(l *model.Load) { l.Etcd.NewLeases = false },
 		func(l *model.Load) { l.Variety.QuietFrom, l.Variety.QuietFor = 0, 0 },
 		func(l *model.Load) { l.Variety.ChangesAt, l.Variety.ChangesNamed = 0, "" },
+		func(l *model.Load) {
+			if !l.Variety.Timeouts { // otherwise the seed would choose another
+				l.Variety.Turn = 0
+			}
+		},
 	}
 	for _, group := range []string{"StoreFeatures", "Variety"} {
 		for field := range reflect.ValueOf(s.Load).FieldByName(group).Fields() {

@@ -40,7 +40,7 @@ type Process struct {
 	Providers []run.Machine
 	// StandIn, if not empty, makes the process one of the applications instead: "consumer", or a provider's IP address.
 	StandIn string
-	// Log gets what Operations and Applications report.
+	// Log gets what Operations and Applications report, and the habits of clients that differ.
 	Log *slog.Logger
 
 	// listen opens a port for a server; nil means listenFor.

@@ -58,6 +58,9 @@ func (r *roster) add(name string, preferred int, timeout time.Duration, as becom
 		return
 	}
 	w.Preferred = preferred
+	if r.Load.Variety.Timeouts && !model.IsSteady(name) {
+		r.Log.Info("workload.client", "name", name, "grpc", w.UsesGRPC(), "timeout", timeout.String())
+	}
 	var a actor
 	a, r.err = as(w)
 	r.enlist(a, preferred)

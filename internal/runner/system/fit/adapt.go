@@ -32,7 +32,7 @@ func Adapt(d system.Description, scenario scenarios.Scenario) (_ scenarios.Scena
 		return scenario, nil, err
 	}
 	removed = replacedRelease(d, scenario)
-	if d.Clients.Protocol != "" && scenario.Load.OnlyScripted() {
+	if d.Clients.Protocol != "" && scenario.Load.KeepsProtocols() {
 		removed = append(removed,
 			run.Omission{Kind: run.NotApplied, What: "--protocol", Why: "scripted clients keep their own protocol"})
 	}

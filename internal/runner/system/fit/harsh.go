@@ -53,7 +53,7 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 		s.Load = withRivals(s.Load, s.Cluster.Nodes+1) // two of them share a node
 		s.Load.Variety.Basic = s.Load.Variety.Basic || d.Server.Is(system.AnyRegistry)
 	}
-	if !s.Load.OnlyScripted() {
+	if s.Load.EphemeralClients+s.Load.PersistentClients+s.Load.Variety.Providers > 0 {
 		s = withDifferentClients(d, s)
 	}
 	if run.AnyHas(s.Plan.Kinds(), run.FillsDisk) { // a small file never needs another block in the middle of a write
@@ -94,9 +94,14 @@ func withDifferentClients(d system.Description, s scenarios.Scenario) scenarios.
 	v.Retries = load.Retry == model.Retry{}
 	staysAtItsNode := d.Design.Bound || d.Design.Sessions
 	v.Roaming = !staysAtItsNode
-	isCopyOfOwnNode := d.Server.Is(system.AnyNode) && len(d.Server.Settings.Smallest) > 0
-	offersGRPC := isCopyOfOwnNode && !slices.Contains(s.Cluster.Arguments, string(scenarios.Nacos1))
-	if offersGRPC && load.Protocol == "" && v.GRPCShare == 0 {
+	_, traits := d.Recorded(false)
+	isOwnNode := d.Server.Is(system.AnyNode) && traits.AnyNodeServes // no other is known to have gRPC
+	offersGRPC := isOwnNode && !slices.Contains(s.Cluster.Arguments, string(scenarios.Nacos1))
+	// Only an instance that lives by heartbeats has a responsible node.
+	aimsAtOwner := slices.ContainsFunc(s.Plan, func(step scenarios.Step) bool {
+		return slices.ContainsFunc(step.Fault.Roles(), scenarios.Role.IsResponsible)
+	})
+	if offersGRPC && !aimsAtOwner && load.Protocol == "" && v.GRPCShare == 0 {
 		v.GRPCShare = grpcShare
 		s.Profiles = []scenarios.Profile{scenarios.Nacos2}
 	}
@@ -145,7 +150,8 @@ func describeHarshSettings(s scenarios.Scenario) []run.Omission {
 		}
 	}
 	add(s.Cluster.Disk.Reorders(), "the "+string(s.Cluster.Disk)+" disk")
-	add(len(s.Cluster.Settings) > 0, "the smallest sizes")
+	add(len(s.Cluster.Settings) > 0 && s.Draw == nil, "the smallest sizes")
+	add(len(s.Cluster.Settings) > 0 && s.Draw != nil, "the smallest sizes unless a link is slow")
 	add(s.Load.Variety.Rivals > 0, "rival writers")
 	add(s.Load.Variety.Timeouts || s.Load.Variety.Retries, "clients that differ")
 	add(s.Cluster.UnevenLinks > 0, "uneven links")

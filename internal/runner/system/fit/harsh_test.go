@@ -84,6 +84,24 @@ func TestClientsDifferAsFarAsTheSystemLetsThem(t *testing.T) {
 	}
 }
 
+func TestTheWholeCatalogFitsEachProtocol(t *testing.T) {
+	for _, protocol := range []model.Protocol{model.HTTP, model.GRPC} {
+		d := system.OwnNode()
+		d.Clients.Protocol = protocol
+		for _, s := range scenarios.Catalog() {
+			if Skips(d, s) == "" {
+				fitted, _ := adapted(t, d, s.Name)
+				require.NoError(t, fitted.Validate(), "%s over %s", s.Name, protocol)
+			}
+		}
+	}
+}
+
+func TestAFaultAtAnOwnerKeepsItsClientOnHTTP(t *testing.T) {
+	s, _ := adapted(t, system.OwnNode(), "clock-skew")
+	require.Zero(t, s.Load.Variety.GRPCShare)
+}
+
 func TestTheSeedChoosesWhichClientsDiffer(t *testing.T) {
 	s, _ := adapted(t, system.OwnNode(), "calm")
 	turn := func(s scenarios.Scenario, seed uint64) (scenarios.Scenario, int) {
