@@ -92,6 +92,23 @@ func TestANodeWaitsForALostOwnerOnlyOnce(t *testing.T) {
 	})
 }
 
+func TestOnlyTheTimeoutOfTheLoadIsPromised(t *testing.T) {
+	timesOut := func(client string, after float64) *sketch {
+		s := ephemeralSketch(100).allObserve(0, 100)
+		s.in.Run.Details = []byte(`{"load": {"timeout_ns": 3000000000, "variety": {"timeouts": true, "turn": 3}}}`)
+		for from := 20.0; from < 60; from += 4 {
+			s.does(client, model.Heartbeat, "n2", from, from+after, model.Unknown,
+				func(invoked, _ *model.Record) { invoked.Instance = new(subject) })
+		}
+		return s.accepts(client, "n2", model.Heartbeat, 70)
+	}
+	checkExamples(t, Available, []example{
+		{"a client gives up early", timesOut("e1", 0.75), Holds, ""},
+		{"it fails before that", timesOut("e1", 0.1), Violated, "failing"},
+		{"a client has the load's timeout", timesOut("e3", 3), Violated, "failing"},
+	})
+}
+
 func TestANodeKeepsTheDeregistrationThatItHasAcknowledged(t *testing.T) {
 	// n1 acknowledges the deregistration, and its owner n3 dies at once.
 	listedAt := func(node string) *sketch {

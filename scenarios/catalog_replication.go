@@ -49,8 +49,8 @@ func lostChanges(protocol model.Protocol) Scenario {
 		Load: changingLoad(at, "grpc-ephemeral-register-",
 			overConnections(atEachNode("dies", 1, registers, hangsUp(at))...)),
 		Plan: Plan{
-			At(at-time.Second, Failpoint(skipSync, Node(1), Node(2), Node(3))),
-			At(at+model.ChangesWithin+promptSync, FailpointOff(Victims)),
+			At(at-soon, Failpoint(skipSync, Node(1), Node(2), Node(3))),
+			At(at+model.ChangesWithin+2*time.Second, FailpointOff(Victims)),
 		},
 		Bounds:    history.Bounds{Converge: 13 * time.Second, MinOperations: fewOperations},
 		Expect:    expectEphemeral,

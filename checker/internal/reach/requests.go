@@ -19,9 +19,12 @@ const (
 )
 
 // TimeoutTooShort reports whether an operation failed because its timeout is too short for the delays and losses in
-// force, or for the wait behind a failing link.
+// force or for the wait behind a failing link, or is shorter than the load's.
 func (g *Groups) TimeoutTooShort(o *model.Operation, took facts.Span) bool {
 	timeout := g.Load.TimeoutOf(o.Invoked.Client)
+	if timeout < g.Load.Timeout && g.timedOut(o, took, timeout) { // no system promises to answer that soon
+		return !g.StandsIn(o, took)
+	}
 	if o.Completed.Phase == model.Fail && !g.timedOut(o, took, timeout) { // it may have got no connection
 		timeout = min(timeout, cmp.Or(g.Load.ConnectTimeout, timeout))
 	}
