@@ -81,13 +81,13 @@ func f() {
 }
 
 func TestEachUnnoticeableMutantIsDrawn(t *testing.T) {
-	drawn, err := node{changed: "../.."}.mutants(1)
+	drawn, err := node{changed: "../.."}.mutants(2027)
 	require.NoError(t, err)
 	for line := range strings.Lines(unnoticeable) {
 		if name, _, labelled := strings.Cut(line, " "); labelled && name != "#" {
 			isLabelled := func(c change) bool { return c.folder == name && c.unnoticeable }
 			assert.True(t, slices.ContainsFunc(drawn, isLabelled),
-				"seed 1 no longer draws %s; remove its line from unnoticeable.txt", name)
+				"seed 2027 no longer draws %s; remove its line from unnoticeable.txt", name)
 		}
 	}
 }
