@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// likeliest names the scenarios that catch bugs of tools/patches/subtle, in the order of the bugs per CPU second that
-// each adds to those before it.
+// likeliest names the scenarios that catch bugs of tools/patches/subtle, roughly in the order of the bugs that each
+// adds per CPU second.
 var likeliest = []string{
 	"prompt-changes", "members-change", "crash-restart", "one-way-cut", "connections-silent",
 	"connections-prompt-changes", "full-disk", "unlisted-node", "torn-write", "far-leader", "clock-storm",
