@@ -26,9 +26,11 @@ func scriptedLoad(clients ...[]model.Scripted) model.Load {
 }
 
 // changingLoad returns a scripted load that also makes those changes of package changes whose names contain a text.
+// It then leaves them alone until they have been repaired, and have outlasted the timers of unused data.
 func changingLoad(at time.Duration, named string, clients ...[]model.Scripted) model.Load {
 	load := scriptedLoad(clients...)
 	load.ObserveInterval = 2 * time.Second
+	load.Stop = at + model.ChangesWithin + tightBounds.Converge + tightBounds.OrDefaults().Retained
 	load.Variety = model.Variety{ChangesAt: at, ChangesNamed: named}
 	return load
 }
