@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/history"
 	"muster/internal/runner/system"
 	"muster/model"
 	"muster/model/run"
@@ -57,6 +58,10 @@ func harshen(d system.Description, s scenarios.Scenario) (scenarios.Scenario, er
 		s = withDifferentClients(d, s)
 	}
 	if run.AnyHas(s.Plan.Kinds(), run.FillsDisk) { // a small file never needs another block in the middle of a write
+		return s, nil
+	}
+	hasTightBound := 0 < s.Bounds.Sync && s.Bounds.Sync < history.DefaultBounds().Sync
+	if hasTightBound && c.Nodes > 3 { // a message for each of their many clients would outlast the bound
 		return s, nil
 	}
 	return withSmallestSizes(d, s)

@@ -97,6 +97,11 @@ func TestTheWholeCatalogFitsEachProtocol(t *testing.T) {
 	}
 }
 
+func TestATightBoundOnManyNodesKeepsTheUsualSizes(t *testing.T) {
+	s, _ := adapted(t, system.OwnNode(), "minority-down")
+	require.Empty(t, s.Cluster.Settings)
+}
+
 func TestAFaultAtAnOwnerKeepsItsClientOnHTTP(t *testing.T) {
 	s, _ := adapted(t, system.OwnNode(), "clock-skew")
 	require.Zero(t, s.Load.Variety.GRPCShare)
