@@ -28,7 +28,7 @@ func TestARegistryThatRunsOnlyLiveIsCompared(t *testing.T) {
 		Out: t.TempDir(), Stdout: &output, Stderr: t.Output(),
 	}
 	require.NoError(t, c.Run(t.Context()))
-	require.Contains(t, output.String(), "`muster live leader-killed --seed 1 --registry zookeeper@")
+	require.Contains(t, output.String(), "`muster live leader-killed --seed 1 --production --registry zookeeper@")
 	folders, err := run.Find(c.Out)
 	require.NoError(t, err)
 	require.Len(t, folders, 1)
