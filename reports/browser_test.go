@@ -239,7 +239,7 @@ func TestFirstScreenInABrowser(t *testing.T) {
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
 				v.click(".overview .axis", "0.5")
 				v.soon(`Math.abs(document.getElementById("timeline-at").value - 30) < 0.5`)
-				v.click(".violation[data-mark^=local]", "0.5")
+				v.click(".violation[title^=local]", "0.5")
 				v.sees("details", "local-reads-linearizable is violated 14.200000 s")
 				v.soon(`Math.abs(document.getElementById("timeline").getBoundingClientRect().top) < 50`)
 			})

@@ -40,6 +40,9 @@ var pageFunctions = template.FuncMap{
 
 	"timelineStyle":  timeline.Style,
 	"timelineScript": timeline.Script,
+	"evidenceLink":   evidenceLink,
+	"incidentLink":   incidentLink,
+	"areaLink":       areaLink,
 }
 
 // labelledList is a list of sentences on a page. The Folded ones are those that a screen would only count.

@@ -87,6 +87,7 @@ func requireSelfContained(t *testing.T, root *html.Node) {
 				require.NotContainsf(t, a.Val, "//", "<%s %s>", node.Data, a.Key)
 				require.Falsef(t, filepath.IsAbs(a.Val), "<%s %s=%s>", node.Data, a.Key, a.Val)
 				if fragment, ok := strings.CutPrefix(a.Val, "#"); ok {
+					fragment, _, _ = strings.Cut(fragment, "?") // the timeline takes a query
 					require.Truef(t, ids[fragment], "<%s %s=%s> leads nowhere", node.Data, a.Key, a.Val)
 				}
 				if node.Data == "link" || node.Data == "script" {

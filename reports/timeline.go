@@ -9,8 +9,10 @@ import (
 
 	"muster/checker"
 	"muster/checker/linearizability"
+	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/words"
+	"muster/reports/plots"
 	"muster/reports/timeline"
 )
 
@@ -62,6 +64,30 @@ func (s *shownRun) render(ctx context.Context, shown runPage) ([]byte, error) {
 	place := []byte(`<section id="timeline" data-packed="`)
 	before, after, _ := bytes.Cut(text, place)
 	return slices.Concat(before, place, packed, after), nil
+}
+
+// focusOn returns the moment, the node and the instance of a piece of evidence.
+func focusOn(e verdict.Evidence, label string) timeline.Focus {
+	f := timeline.Focus{From: e.T, Viewers: []string{e.Node}, Address: e.Instance, Label: label}
+	if e.Service != nil {
+		f.Service = e.Service.String()
+	}
+	return f
+}
+
+// evidenceLink's label is the beginning of the title of a violation in the timeline, and so selects it.
+func evidenceLink(property verdict.Property, e verdict.Evidence) string {
+	return timeline.Link(focusOn(e, string(property)))
+}
+
+func incidentLink(i verdict.Incident) string {
+	f := focusOn(i.Evidence, i.Harm())
+	f.From, f.To, f.Viewers = i.From, i.To, i.Viewers
+	return timeline.Link(f)
+}
+
+func areaLink(a plots.Area) string {
+	return timeline.Link(timeline.Focus{From: a.At, To: a.Until, Viewers: []string{a.Node}, Label: a.Label})
 }
 
 // maxOutput limits one line of an application's output in the timeline, in characters.

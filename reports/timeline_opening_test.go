@@ -153,6 +153,7 @@ func TestTheTimelineOpensOnWhatIsWrongInABrowser(t *testing.T) {
 			require.Equal(v, "2", v.run(`document.querySelectorAll("#timeline-lists .differs").length`))
 		})
 		check("a node that was not asked for a key does not lack it", func(v visitor) {
+			v.set("service", "")
 			v.sees("lists", "k tea other tea")
 		})
 		const syncs = "Failed syncs that name it 11.000 s n1 logged distro.sync.failed client=10.1.0.7:89#true " +

@@ -58,9 +58,9 @@ type Block struct {
 type Area struct {
 	// Left, Top, Width and Height are shares of the picture's size.
 	Left, Top, Width, Height float64
-	// At is the moment that the area stands for.
-	At    time.Duration
-	Label string
+	// At is the moment that the area stands for. If that is a period, Until is its end.
+	At, Until time.Duration
+	Label     string
 	// Node names the block that the area is in, if any. Violation is set if Label is a violated property.
 	Node      string
 	Violation bool

@@ -90,7 +90,7 @@ func (s strip) fault(l placedLabel) {
 		s.bar(faultHue(w.Family).solid(), w.From, w.From)
 	}
 	s.write(ink, w.Label, l.text, l.until)
-	s.link(Area{At: w.From, Label: w.Label}, l.from, l.until)
+	s.link(Area{At: w.From, Until: w.Until, Label: w.Label}, l.from, l.until)
 }
 
 // faultsOf draws the faults of one family.
@@ -157,7 +157,7 @@ func (s strip) wrongLists(periods []Window) {
 		default:
 			s.write(paper, w.Label, left+4, right)
 		}
-		s.link(Area{At: (w.From + w.Until) / 2, Label: w.Label}, left, right)
+		s.link(Area{At: w.From, Until: w.Until, Label: w.Label}, left, right)
 	}
 }
 

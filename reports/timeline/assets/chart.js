@@ -80,6 +80,7 @@ class Chart {
     for (const { t } of this.ticks()) this.box("rule", this.x(t), 0, 1, this.height);
     for (const lane of inSight) this.drawLane(lane);
     this.drawArrows();
+    if (state.focus) this.drawFocus(state.focus, inSight.filter((lane) => lane.isMarked));
     this.box("ink", this.x(state.at), 0, 1, this.height, 0.7);
     this.box("paper", 0, 0, this.left - 1, this.height);
     for (const lane of inSight) this.drawName(lane);
@@ -146,6 +147,15 @@ class Chart {
     this.write("paper", chosen, x + 6, AXIS / 2, width);
   }
 
+  // drawFocus shades a period, and frames it in the marked lanes.
+  drawFocus(focus, lanes) {
+    if (!this.visible(focus)) return;
+    this.span("wrong", focus, 0, this.height, 0.1);
+    const [x, width] = this.extent(focus);
+    Object.assign(this.pen, { strokeStyle: this.hue("wrong"), lineWidth: 2 });
+    for (const lane of lanes) this.pen.strokeRect(x - 1, this.y(lane) + 1, width + 2, lane.height - 3);
+  }
+
   drawName(lane) {
     const y = this.y(lane);
     if (lane.kind === "heading") {
@@ -153,6 +163,7 @@ class Chart {
       return this.write("ink", lane.name, 8, y + lane.height / 2, this.width, 650);
     }
     if (lane === this.state.lane) this.box("quiet", 0, y, this.left - 1, lane.height);
+    if (lane.isMarked) this.box("wrong", 0, y, this.left - 1, lane.height, 0.15);
     if (lane.kind === "node") this.box(nodeHue(this.run.nodes.indexOf(lane.name)), 6, y + 12, 4, lane.height - 24);
     const address = lane.kind === "node" && this.run.addresses[lane.name];
     const x = lane.kind === "node" || this.width > 600 ? 16 : 4;

@@ -202,6 +202,22 @@ function takeAnswer(view, index, op) {
   view.answers.push(op);
 }
 
+// focusOf returns the mark of the period that the query of a link names.
+function focusOf(run, query, t, end) {
+  const viewers = query.getAll("viewer");
+  const service = run.services.get(query.get("focus") ?? query.get("service"));
+  const address = query.get("address");
+  const items = [...service?.items.values() ?? []];
+  // The service is kept apart from the filter, which may change.
+  const kept = [...query].filter(([name]) => ["start", "end", "viewer", "address", "label"].includes(name));
+  return {
+    kind: "focus", t, end: Math.max(t, end), text: query.get("label") || "Marked", viewers, node: viewers[0], service,
+    item: service?.items.get(address) ?? items.find((item) => item.address === address),
+    query: service ? [...kept, ["focus", service.name]] : kept,
+  };
+}
+
+const periodText = ({ t, end }) => (end > t ? `${seconds(t)} to ${seconds(end)}` : seconds(t));
 const versionText = (version) => [version.content, version.remark].filter(Boolean).join(", ") || "present";
 
 // title returns a mark in one line, without its time.

@@ -109,6 +109,23 @@ class Details {
 
   role({ t, end, node, ofApplication }) { return ofApplication ? applicationDetails(this, node, t, end) : undefined; }
 
+  focus({ t, end, viewers, service, item }) {
+    const isViewer = (name) => !viewers.length || viewers.includes(name);
+    const calls = this.run.operations.filter((op) => (isViewer(op.node) || isViewer(op.client)) &&
+      (!service || op.service === service));
+    const around = (marks) => [lastUntil(marks, t - SOON - 1), ...between(marks, t - SOON, end + SOON)];
+    const changes = item?.changes.flat().filter((change) => isViewer(change.node)).sort(byTime) ?? [];
+    const received = service ? calls.filter((op) => viewers.includes(op.client) && op.list) : [];
+    const lists = [
+      this.list("Violations", between(this.run.evidence.toSorted(byTime), t, end)),
+      item && this.list(`Writes of ${item.name}`, around(item.operations.filter(writes))),
+      this.list("Changes in the answers", around(changes)),
+      this.list("Lists received", around(received)),
+      this.list("Calls that did not succeed", calls.filter((op) => troubled(op) && op.t <= end && op.end >= t)),
+    ];
+    return lists.some(Boolean) ? lists : undefined;
+  }
+
   held({ t, node }) { return applicationDetails(this, node, t - SOON, t + SOON); }
 
   change({ t, item, node, was, version, before, after }) {

@@ -52,6 +52,19 @@ function groupsOf(run) {
   ];
 }
 
+// focused returns the groups with the lanes of a focus right below the faults and violations.
+function focused(groups, focus) {
+  if (!focus) return groups;
+  const isMarked = (lane) => (lane.item ? lane.item === focus.item : focus.viewers.includes(lane.name));
+  const [first, ...others] = groups;
+  const lanes = others.flatMap((group) => group.lanes.filter(isMarked)).map((lane) => ({ ...lane, isMarked: true }));
+  return [
+    first,
+    { name: focus.item ? `Marked: ${focus.service.name}` : "Marked", lanes },
+    ...others.map((group) => ({ ...group, lanes: group.lanes.filter((lane) => !isMarked(lane)) })),
+  ];
+}
+
 const sorted = (named) => named.sort((a, b) => byName(a.name, b.name));
 
 // routine reports whether a message is periodic and carries no change.
@@ -96,7 +109,8 @@ function arrange(groups, filters) {
       (matches(mark) && found.add(mark)) || lane.kind === "run" || mark.kind === "role"),
   });
   // One message can mention many items. That alone is no reason to show them all.
-  const worthy = ({ kind, marks }) => kind === "node" || marks.some((mark) => mark.kind !== "message" || filters.call);
+  const worthy = ({ kind, marks, isMarked }) =>
+    kind === "node" || isMarked || marks.some((mark) => mark.kind !== "message" || filters.call);
   for (const group of groups) {
     if (filters.service && group.service && group.service.name !== filters.service) continue;
     const left = matches ? group.lanes.map(narrow).filter(worthy) : group.lanes.filter((lane) => lane.marks.length);

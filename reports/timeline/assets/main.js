@@ -1,8 +1,10 @@
 const part = (name) => document.getElementById(`timeline-${name}`);
+const PREFIX = "#timeline?";
 const FILTERS = ["search", "service", "node", "call"];
 const clamp = (value, least, most) => Math.max(least, Math.min(value, most));
 
-// Timeline keeps what is shown: the visible time range, the chosen moment, the filters, and the selected lane and mark.
+// Timeline keeps what is shown: the visible time range, the chosen moment, the filters, the selected lane and mark,
+// and the focus of the link that was followed.
 class Timeline {
   constructor(run) {
     this.run = run;
@@ -21,7 +23,8 @@ class Timeline {
   filter() {
     const filters = Object.fromEntries(FILTERS.map((name) => [name, part(name).value.trim()]));
     if (JSON.stringify(filters) === JSON.stringify(this.state.filters)) return;
-    const { found } = Object.assign(this.state, arrange(this.groups, filters), { filters, lane: undefined });
+    const { found } = Object.assign(this.state, arrange(focused(this.groups, this.state.focus), filters),
+      { filters, lane: undefined });
     const count = (marks, what) => `${marks.length.toLocaleString("en")} ${what}`;
     part("count").textContent = found ? count(found, "found") : count(this.run.operations, "operations");
     this.moveTo(this.state.at);
@@ -54,10 +57,13 @@ class Timeline {
 
   // back returns to the view from which the last link was followed.
   back() {
+    if (!this.trail.length) return history.back();
     const { at, from, to, selected, lane } = this.trail.pop();
     Object.assign(this.state, { from, to, lane: this.state.lanes.includes(lane) ? lane : undefined });
     if (this.state.lane) this.chart.reveal(lane);
     this.moveTo(at, selected);
+    part("details").focus({ preventScroll: true });
+    this.remember();
   }
 
   // moveTo chooses a moment, with or without a mark, and shows both.
@@ -66,7 +72,7 @@ class Timeline {
     const { at, from, to, found } = Object.assign(state, { at: Math.round(clamp(t, 0, run.lasted)), selected });
     this.pan(at < from || at > to ? at - (from + to) / 2 : 0);
     part("at").value = at / 1e6;
-    part("back").hidden = !this.trail.length;
+    part("back").hidden = !this.trail.length && !history.state?.isFollowed;
     const fill = (name, ...parts) => {
       part(name).replaceChildren(element("div", {}, parts));
       part(name).scrollTo(0, 0);
@@ -76,9 +82,9 @@ class Timeline {
     else fill("details", aside("Select a mark to see its details."), details.moment(at));
     const services = sorted([...run.services.values()]).filter(({ name }) => name === (state.filters.service || name));
     const wrong = run.wrong.find((period) => period.t <= at && at <= period.end);
-    const subject = [selected, run.evidence[0], wrong].find((mark) => mark?.item || mark?.service);
+    const subject = [selected, state.focus, run.evidence[0], wrong].find((mark) => mark?.item || mark?.service);
     fill("lists", heldAt(details, at), details.listsAt(at, services, {
-      node: selected?.node || selected?.to || run.evidence[0]?.node || wrong?.node,
+      node: selected?.node || selected?.to || state.focus?.node || run.evidence[0]?.node || wrong?.node,
       service: subject?.item?.service ?? subject?.service, item: subject?.item,
     }));
     if (part("decode")) part("decode").hidden = decodedAt(run, at);
@@ -102,28 +108,82 @@ class Timeline {
     part("said").textContent = `${lane.item?.service.name ?? lane.kind} ${lane.name}`;
   }
 
-  // remember writes the view into the page's address, and recall reads it.
-  remember() {
-    const { at, from, to, filters, selected } = this.state;
-    const times = { at: at / 1e6, from: Math.round(from) / 1e6, to: Math.round(to) / 1e6 };
-    const all = Object.entries({ ...times, ...filters, mark: selected ? title(selected).slice(0, 60) : "" });
-    history.replaceState(null, "", `#timeline?${new URLSearchParams(all.filter(([, value]) => value !== ""))}`);
+  // setFocus marks a period, and puts its lanes first. Without one, it removes the marks.
+  setFocus(focus) {
+    Object.assign(this.state, { focus, filters: undefined });
+    part("focus").hidden = !focus;
+    part("label").textContent = focus ? `${title(focus)} · ${periodText(focus)}` : "";
+    this.filter();
   }
 
-  recall(hash) {
-    if (!hash.startsWith("#timeline?")) return;
-    const wanted = new URLSearchParams(hash.slice("#timeline?".length));
-    const time = (name) => Math.round(wanted.get(name) * 1e6) || 0;
-    for (const name of FILTERS) part(name).value = wanted.get(name) ?? "";
-    this.filter();
-    this.look(time("from"), (time("to") || this.run.lasted) - time("from"));
-    const mark = this.state.lanes.flatMap((lane) => between(lane.marks, time("at") - 1, time("at")))
-      .find((each) => wanted.has("mark") && title(each).startsWith(wanted.get("mark")));
+  // remember writes the view into the page's address.
+  remember() {
+    const { at, from, to, filters, selected, focus } = this.state;
+    const times = { at: at / 1e6, from: Math.round(from) / 1e6, to: Math.round(to) / 1e6 };
+    const all = Object.entries({ ...times, ...filters, mark: selected ? title(selected).slice(0, 60) : "" });
+    const query = new URLSearchParams([...all.filter(([, value]) => value !== ""), ...focus?.query ?? []]);
+    history.replaceState({ ...history.state }, "", PREFIX + query);
+  }
+
+  // recall shows the view in the page's address, and reports whether there is one. See link.go for the focus.
+  recall() {
+    if (!location.hash.startsWith(PREFIX)) return false;
+    const wanted = new URLSearchParams(location.hash.slice(PREFIX.length));
+    const time = (name, otherwise) => (wanted.has(name) ? Math.round(wanted.get(name) * 1e6) || 0 : otherwise);
+    for (const name of FILTERS) {
+      part(name).value = wanted.get(name) ?? "";
+      part(name).value ||= ""; // a list that lacks the value would be blank
+    }
+    const focus = wanted.has("start") ? focusOf(this.run, wanted, time("start"), time("end", 0)) : undefined;
+    this.trail = [];
+    this.setFocus(focus);
+    const { t, end } = focus ?? { t: 0, end: this.run.lasted };
+    const margin = end > t ? Math.max((end - t) / 4, SOON) : 10 * SOON;
+    const from = time("from", Math.max(t - margin, 0));
+    this.look(from, time("to", end + margin) - from);
+    const name = wanted.get("mark") ?? (!wanted.has("at") && focus?.text);
+    const began = time("at", t);
+    const marks = this.state.lanes.flatMap((lane) => between(lane.marks, began - 1, began))
+      .filter((mark) => name && title(mark).startsWith(name));
+    const mark = marks.find((each) => each.item === focus?.item && each.node === focus?.node) ?? marks[0];
     if (mark) this.select(mark);
-    else this.moveTo(time("at"));
+    else this.moveTo(time("at", (t + end) / 2), name ? focus : undefined);
+    if (focus && !wanted.has("at")) part("chart").scrollTop = 0;
+    return true;
+  }
+
+  // enter brings the timeline into sight, and gives it the keyboard.
+  enter() {
+    history.replaceState({ ...history.state }, "");
     section.scrollIntoView();
     part("chart").focus({ preventScroll: true });
   }
+
+  // open follows a link within the page. The browser's history keeps the place that is left, so the page must not
+  // scroll before the new entry exists.
+  open(hash, link) {
+    history.replaceState({ ...history.state, link: [...document.links].indexOf(link) }, "");
+    history.pushState({ isFollowed: true }, "", hash);
+    this.recall();
+    this.enter();
+  }
+}
+
+// answerLinks follows the links to the timeline, and the browser's history.
+function answerLinks(timeline) {
+  addEventListener("click", (event) => {
+    const link = event.target.closest(`a[href^="${PREFIX}"]`);
+    if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    timeline.open(link.hash, link);
+  });
+  // An entry has a state once it has been visited. The browser then restores its place on the page.
+  addEventListener("popstate", ({ state }) => {
+    if (timeline.recall() && !state) timeline.enter();
+    document.links[state?.link]?.focus({ preventScroll: true });
+  });
+  // The address follows the view, so that the browser's Back button returns to it.
+  for (const type of ["click", "keyup", "change"]) section.addEventListener(type, () => timeline.remember());
 }
 
 function answerPointer(timeline) {
@@ -226,23 +286,20 @@ function answerControls(timeline) {
     typing = setTimeout(() => timeline.filter(), 150);
   };
   part("at").onchange = () => timeline.moveTo(part("at").value * 1e6);
-  part("back").onclick = () => {
+  part("back").onclick = (event) => {
+    event.stopPropagation(); // to remember the view would cancel the browser's step back
     timeline.back();
-    part("details").focus({ preventScroll: true });
+  };
+  part("unfocus").onclick = () => {
+    timeline.setFocus(undefined);
+    part("chart").focus({ preventScroll: true });
   };
   part("link").onclick = () => {
     timeline.remember();
     navigator.clipboard?.writeText(location.href).catch(() => {}); // the address bar has it in any case
   };
-  for (const link of document.querySelectorAll("a[data-at]")) {
-    link.hash = `timeline?${new URLSearchParams({ ...link.dataset })}`;
-    link.onclick = () => timeline.recall(link.hash);
-  }
-  addEventListener("hashchange", () => timeline.recall(location.hash));
   part("chart").onscroll = matchMedia("(prefers-color-scheme: dark)").onchange = () => chart.draw();
   new ResizeObserver(() => chart.draw()).observe(part("chart"));
-  // The address follows the view, so that the browser's Back button returns to it.
-  for (const type of ["click", "keyup", "change"]) section.addEventListener(type, () => timeline.remember());
   if (part("reruns")) offerReruns(part("reruns"), timeline.state, () => timeline.remember());
 }
 
@@ -255,10 +312,7 @@ function answerOverview(timeline) {
       axis.style.setProperty("--x", `${100 * share(event)}%`);
       axis.dataset.time = withClock(run, share(event) * run.lasted, 1);
     };
-    axis.onclick = (event) => {
-      location.hash = `timeline?at=${((share(event) * run.lasted) / 1e6).toFixed(3)}`;
-      timeline.recall(location.hash); // the hash may have been the same
-    };
+    axis.onclick = (event) => timeline.open(`${PREFIX}at=${((share(event) * run.lasted) / 1e6).toFixed(3)}`);
   }
 }
 
@@ -276,10 +330,10 @@ async function start() {
   ].join(" ").trim();
   part("nodes").append(...run.viewers.map((node, index) =>
     element("span", {}, element("i", { style: `color: var(--plot-${nodeHue(index)})` }, " ▬"), node)));
-  [answerControls, answerPointer, answerKeys, answerOverview].forEach((answer) => answer(timeline));
+  [answerControls, answerLinks, answerPointer, answerKeys, answerOverview].forEach((answer) => answer(timeline));
   timeline.filter();
   if (run.evidence.length) timeline.select(run.evidence[0]);
-  timeline.recall(location.hash);
+  if (timeline.recall()) timeline.enter();
   offerDiagrams(run);
 }
 
