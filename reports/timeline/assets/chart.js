@@ -36,8 +36,8 @@ class Chart {
     return [ABOVE_STRIPS + STRIP * this.run.viewers.indexOf(mark.to ?? mark.node), STRIP - 1];
   }
 
-  // at returns the lane at a point, and the mark there. Within a strip that is the change that began it. A short
-  // mark wins against a long one, which can be clicked elsewhere, and a failure against what it is drawn over.
+  // at returns the lane at a point, and the mark there. Within a strip that is the change that began it. A failure
+  // wins wherever it is drawn, since it is drawn on top. Of marks that overlap, the one that begins nearest wins.
   at(x, y) {
     const lane = y > AXIS ? lastUntil(this.state.lanes, y - AXIS + this.scrolled, "top") : undefined;
     if (!lane || x < this.left) return { lane };
@@ -46,11 +46,14 @@ class Chart {
     let least = Infinity;
     for (const each of lane.marks) {
       const [top, height] = this.band(lane, each);
-      const end = each.kind === "message" ? each.t : each.end;
-      const distance = Math.max(this.x(each.t) - x, x - this.x(end), 0) +
-        2 * Math.max(top - down, down - top - height, 0) + (each.kind === "message" ? 2 : 0);
-      const width = this.x(end) - this.x(each.t);
-      const cost = distance + (4 * width) / (width + 10) - (troubled(each) ? 2 : 0);
+      const start = this.x(each.t);
+      const end = each.kind === "message" ? start : this.x(each.end);
+      const across = Math.max(start - x, x - Math.max(end, start + 2), 0);
+      const beside = Math.max(top - down, down - top - height, 0);
+      const distance = across + 2 * beside + (each.kind === "message" ? 2 : 0);
+      const fromStart = Math.abs(x - start - 1);
+      const isOnFailure = troubled(each) && across <= 2 && !beside;
+      const cost = distance + (4 * fromStart) / (fromStart + 4) - (isOnFailure ? 10 : 0);
       if (distance < 6 && cost < least) [mark, least] = [each, cost];
     }
     mark ??= lane.marks.find((each) => each.label && this.visible(each) && x >= each.label[0] && x <= each.label[1]);

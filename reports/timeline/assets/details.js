@@ -164,7 +164,8 @@ class Details {
     const entries = element("ul", { className: "marks" });
     const entry = (version) => {
       const text = `${version.item.name} (${versionText(version)})`;
-      const write = version.item.operations.findLast((each) => each.t <= op.end && leaves(each, version));
+      const write = version.item.operations
+        .findLast((each) => each.t <= op.end && each.outcome !== "fail" && leaves(each, version));
       return element("li", {}, write ? this.link(write, text) : text);
     };
     const listed = op.list &&
@@ -181,14 +182,17 @@ class Details {
 
   write(op) {
     const next = op.item.operations.find((each) => each.t >= op.end && each !== op && writes(each));
+    // The effects of equal writes cannot be told apart. An acknowledged write keeps what follows it, unless it removes.
     const removes = REMOVALS.has(op.call);
-    // Removals are indistinguishable, so changes after the next removal are attributed to that one.
-    const until = (removes && op.item.operations.find((each) => each.t > op.t && leaves(each))?.t) || Infinity;
+    const repeat = (removes || op.outcome !== "ok") && op.item.operations.find((each) =>
+      each.t > op.t && each.outcome !== "fail" && leaves(each, removes ? undefined : op.version));
+    const until = repeat ? repeat.t - 1 : Infinity;
     const seen = op.item.changes.map((changes) => between(changes, op.t, until).find((c) => leaves(op, c.version)));
     const never = this.run.viewers.filter((_, index) => !seen[index] && op.service.views[index].answers.length);
     const { nodes, lasted, partial } = this.run;
-    const last = Math.max(op.end, (next?.t ?? lasted + 1) - 1); // until then it is the item's latest write
-    const end = Math.max(op.end, Math.min(op.end + 2 * SOON, last), ...seen.map((c) => c?.t ?? 0));
+    const ended = Math.min(op.end, until);
+    const last = Math.min(Math.max(op.end, (next?.t ?? lasted + 1) - 1), until); // it is the latest write until then
+    const end = Math.max(ended, Math.min(op.end + 2 * SOON, last), ...seen.map((c) => c?.t ?? 0));
     const told = this.about(op.item, op.version, op.t, end).filter((m) => nodes.includes(m.to));
     const known = Math.min(Math.max(end, last), partial.messages?.[1] ?? Infinity);
     const arrived = between(op.item.messages, op.t, known).filter((m) => !m.lost);
@@ -198,13 +202,15 @@ class Details {
     const overtaken = op.item.messages.filter((m) => m.internal && !routine(m) && m.t < op.t && m.end > op.end);
     return [
       this.list("First seen", seen.filter(Boolean).sort(byTime)),
-      never.length && element("p", {}, `No answer of ${never.join(", ")} reflects this write.`),
+      never.length && element("p", {},
+        `No answer of ${never.join(", ")} reflects this write${repeat ? " before it was repeated" : ""}.`),
+      this.list("Repeated by", [repeat]),
       this.messages("Messages about it", op.t, [...told, ...firsts.filter(Boolean)]),
       untold.length && element("p", {}, `No decoded message that names it, sent from ${seconds(op.t)} to ` +
         `${seconds(known)}, reached ${untold.join(", ")}. Snapshots and whole lists may carry it without naming it.`),
       this.failedSyncs(op.item, op.t, last, [...untold, ...never.filter((node) => node !== op.node)]),
       this.list("Sent before it, arrived after it", overtaken),
-      this.list("The next write", [next]),
+      next !== repeat && this.list("The next write", [next]),
     ];
   }
 
