@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/verdict"
@@ -69,6 +70,9 @@ func TestDiagramsInABrowser(t *testing.T) {
 			v.soon(`document.getElementById("diagram-at").value !== ""`)
 		}
 		text := func(part string) string { return v.run(`document.getElementById("diagram-` + part + `").innerText`) }
+		marked := func() string {
+			return v.run(`[...document.querySelectorAll("#diagram-details mark")].map(m => m.innerText).join("|")`)
+		}
 
 		open(orderedRun(t))
 		require.Equal(t, "0", v.run(invalid))
@@ -83,13 +87,37 @@ func TestDiagramsInABrowser(t *testing.T) {
 		require.Contains(t, text("details"), "bob, operation 35 at n2, 35.500–35.501 s")
 		require.Contains(t, text("details"), `weight 35 {v: "<img src=x></script>"}`)
 		require.NotContains(t, text("details"), "35500000000")
+		require.Empty(t, marked(), "a read changes nothing")
 		v.follow("Open this moment in the timeline")
 		v.soon(`document.getElementById("timeline-at").value === "35.5"`)
+
+		// By keyboard. The diagram is one stop for the Tab key.
+		v.run(`document.getElementById("diagram-link").focus()`)
+		v.press(kb.Tab + kb.ArrowRight)
+		require.Contains(t, text("details"), "<i>alice, operation 36 at n1")
+		require.Equal(t, "35|36", marked())
+		require.Equal(t, "1", v.run(frame+`.querySelectorAll(".selected").length`))
+		for _, step := range [][2]string{
+			{kb.ArrowLeft, "bob, operation 35"}, {kb.Home, "alice, operation 1 "}, {kb.ArrowUp, "bob, operation 1 "},
+			{kb.End, "bob, operation 40"}, {kb.ArrowDown, "alice, operation 40"},
+		} {
+			v.press(step[0])
+			require.Contains(t, text("details"), step[1])
+			require.Equal(t, "true", v.run(`(b => b.right > 0 && b.left < 390)(`+
+				frame+`.querySelector(".selected").getBoundingClientRect())`), "%s is in sight", step[1])
+		}
+		v.press(kb.Tab)
+		require.Equal(t, "diagram-details", v.run("document.activeElement.id"))
+		v.run(`document.getElementById("diagram-view").focus()`)
+		v.press(kb.Enter)
+		v.soon(`document.getElementById("timeline-at").value === "40" && ` + atTimeline)
 
 		open(staleRead(t))
 		require.Equal(t, "No valid order: key a", text("choice"))
 		require.Equal(t, "1", v.run(invalid))
 		require.Contains(t, v.run(frame+`.getElementById("canvas").textContent`), `2.000 s read "old" from a`)
+		require.Contains(t, text("details"), "c1, operation 2", "it opens at the wrong answer")
+		require.Equal(t, `"new"`, marked())
 	})
 	require.Empty(t, complaints)
 }

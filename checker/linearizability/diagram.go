@@ -20,6 +20,8 @@ type Diagram struct {
 	IsViolation bool `json:"isViolation"`
 	// Clients names the rows, which porcupine only numbers.
 	Clients []string `json:"clients"`
+	// MarkedAt holds the times of the calls that have no place in the order. Porcupine keeps only their rank.
+	MarkedAt []time.Duration `json:"markedAt"`
 	// Page is a whole HTML document.
 	Page string `json:"page"`
 }
@@ -83,6 +85,7 @@ func (d *Diagrams) Draw(ctx context.Context, diagram Diagram, model porcupine.Mo
 		if c.Input == nil {
 			marks = append(marks,
 				porcupine.Annotation{ClientId: row, Start: int64(c.From), Description: text, Details: c.Details})
+			diagram.MarkedAt = append(diagram.MarkedAt, c.From)
 			continue
 		}
 		operations = append(operations, porcupine.Operation{
