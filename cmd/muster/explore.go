@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/cmd/muster/against"
 	"muster/cmd/muster/explore"
 	"muster/cmd/muster/explore/discovery"
 	"muster/cmd/muster/sweep"
+	"muster/internal/search/against"
 )
 
 const exploreHelp = `Searches for a run in which the system violates a property. It needs no scenario: it generates the cluster,
@@ -89,7 +89,6 @@ func newExploreCommand() *cobra.Command {
 			if command.Flags().Changed("against") {
 				compare.Spec, compare.Seed, compare.Jobs, compare.Out = s.Spec, s.Seed, s.Jobs, s.Out
 				compare.Limit, compare.StopAfter = s.Limit, s.StopAfter
-				compare.Stdout, compare.Stderr = s.Stdout, s.Stderr
 				return compare.Explore(command.Context(), families, s.Ignored, s.Runs)
 			}
 			return s.Run(command.Context())

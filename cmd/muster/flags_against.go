@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/cmd/muster/against"
+	"muster/internal/search/against"
+	"muster/reports"
 	"muster/scenarios"
 )
 
@@ -32,6 +33,14 @@ func againstFlag(command *cobra.Command, o *against.Options, excluded, dependent
 				return fmt.Errorf("--%s %s --against", name, why)
 			}
 		}
+		o.Log = command.ErrOrStderr()
+		o.Show = func(result reports.Comparison, page string) error {
+			err := result.WriteText(command.OutOrStdout())
+			if page != "" {
+				fmt.Fprintln(command.OutOrStdout(), page)
+			}
+			return err
+		}
 		return run(command, arguments)
 	}
 }
@@ -41,8 +50,7 @@ func (f *simulateFlags) addAgainst(command *cobra.Command) {
 	var o against.Options
 	f.compare = func(chosen []scenarios.Scenario, jobs int) error {
 		o.Spec, o.Seed, o.Jobs, o.Again, o.Out = f.spec, given(command, "seed", &f.seed), jobs, f.again, f.out
-		o.Stdout, o.Stderr = command.OutOrStdout(), command.ErrOrStderr()
-		defer endAtSecondSignal(o.Stderr)()
+		defer endAtSecondSignal(o.Log)()
 		arguments := command.Flags().Args()
 		if f.only != "" {
 			arguments = append(arguments, "--only", f.only)

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	livecmd "muster/cmd/muster/live"
+	"muster/internal/runner/drill"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/system/source"
@@ -62,8 +63,8 @@ func (f *operatorFlags) check(command *cobra.Command, s livecmd.Session) error {
 		return errors.New("--seeds cannot be combined with --watch, which makes a single run")
 	case limited && !f.watch:
 		return errors.New("--for needs --watch; any other run lasts as long as its scenario")
-	case limited && (f.length < time.Second || f.length > livecmd.MaxWatch):
-		return fmt.Errorf("--for must be 1s to %.0fh, got %v", livecmd.MaxWatch.Hours(), f.length)
+	case limited && (f.length < time.Second || f.length > drill.MaxWatch):
+		return fmt.Errorf("--for must be 1s to %.0fh, got %v", drill.MaxWatch.Hours(), f.length)
 	case (f.allow || f.dryRun) && f.commands == "":
 		return errors.New("--allow-faults and --dry-run need --commands, a file with your commands for the faults")
 	case f.dryRun && f.undo != "" && f.undo != livecmd.UndoList:
@@ -93,7 +94,7 @@ func (f *operatorFlags) offerUndo(command *cobra.Command, spec source.Spec) erro
 
 // scenarios returns the scenarios that the arguments name. A watch has its own by default.
 func (f *operatorFlags) scenarios(spec source.Spec, names []string) ([]scenarios.Scenario, error) {
-	if watch := livecmd.WatchScenario(); f.watch && (len(names) == 0 || slices.Equal(names, []string{watch.Name})) {
+	if watch := drill.WatchScenario(); f.watch && (len(names) == 0 || slices.Equal(names, []string{watch.Name})) {
 		return []scenarios.Scenario{watch}, nil
 	}
 	return spec.FindScenarios(names)

@@ -5,8 +5,10 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -203,4 +205,20 @@ func TestSimtestNeedsNoFurtherModule(t *testing.T) {
 	output, err := exec.Command("go", "-C", "examples/echo", "list", "-deps", "-test").CombinedOutput()
 	require.NoError(t, err, "simtest must not need another module; remove the import that brings it in:\n%s", output)
 	require.Contains(t, string(output), "muster/simtest\n")
+}
+
+// TestCommandsNeitherSearchNorStage keeps two kinds of work out of cmd: deciding which cases two builds run, and
+// implementing a stage.
+func TestCommandsNeitherSearchNorStage(t *testing.T) {
+	t.Chdir(root)
+	stageMethod := regexp.MustCompile(`(?m)^func \(.*\) Inject\(.*execution\.Injection`)
+	for _, file := range sourceFiles(t) {
+		if !within(file.pack, "cmd") || strings.HasSuffix(file.path, "_test.go") {
+			continue
+		}
+		assert.NotContains(t, file.imports(), "internal/search/apidiff", "move %s to internal/search", file.path)
+		source, err := os.ReadFile(file.path)
+		require.NoError(t, err)
+		assert.False(t, stageMethod.Match(source), "move the stage in %s to internal/runner", file.path)
+	}
 }

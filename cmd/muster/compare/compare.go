@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"muster/checker/exit"
-	"muster/cmd/muster/against"
 	"muster/internal/runner/runs"
+	"muster/internal/search/against"
 	"muster/model/run"
 	"muster/model/text"
 	"muster/model/words"

@@ -17,9 +17,9 @@ import (
 	"muster/checker/verdict"
 	"muster/cmd/muster/replay"
 	"muster/cmd/muster/shrink"
-	"muster/cmd/muster/simulate"
 	"muster/cmd/muster/trace"
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"
@@ -103,7 +103,7 @@ func (r Request) Run(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(job.Scenario.Cluster.Settings)) {
 		result.Settings = append(result.Settings, name+"="+job.Scenario.Cluster.Settings[name])
 	}
-	reduced := simulate.RunAndSave(ctx, failure.System, job)
+	reduced := reported.RunAndSave(ctx, failure.System, job)
 	if reduced.Err != nil {
 		return reduced.Err
 	}

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"muster/checker/exit"
-	"muster/cmd/muster/simulate"
 	"muster/internal/runner/coverage"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
 	"muster/internal/search/explore"
@@ -92,7 +92,7 @@ func (r *report) saveReach(ctx context.Context, p explore.Progress) error {
 	first := p.Reaches[at]
 	first.Scenario.Seed = &first.Seed
 	folder := runs.Folder(r.folder, first.Seed, fmt.Sprintf("reach%d", first.Run))
-	result := simulate.RunAndSave(ctx, r.on, scenarios.Job{Scenario: first.Scenario, Seed: first.Seed, Folder: folder})
+	result := reported.RunAndSave(ctx, r.on, scenarios.Job{Scenario: first.Scenario, Seed: first.Seed, Folder: folder})
 	if result.Err == nil {
 		fmt.Fprintf(r.Stdout, "\nRun %d reaches %s:\n  %s\n  %s\n", first.Run, r.Reach, folder, result.Run.Replay)
 	}

@@ -14,6 +14,7 @@ import (
 	"muster/checker/knownfile"
 	"muster/checker/verdict"
 	"muster/cmd/muster/simulate"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
@@ -133,7 +134,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 	for _, property := range finding.Undecided { // the file should pass once the bug is fixed
 		scenario.Expect = scenario.Expect.Without(property)
 	}
-	result := simulate.RunAndSave(ctx, r.on, scenarios.Job{Scenario: scenario, Seed: finding.Seed, Folder: folder})
+	result := reported.RunAndSave(ctx, r.on, scenarios.Job{Scenario: scenario, Seed: finding.Seed, Folder: folder})
 	if result.Err != nil {
 		return result.Err
 	}

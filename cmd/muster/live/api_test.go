@@ -25,6 +25,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/cmd/muster/conformance"
+	"muster/internal/runner/drill"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/target"
@@ -137,7 +138,7 @@ func forward(listener net.Listener, to string) {
 func (p *proxied) watch(t *testing.T, protocol string) (r *rig, err error) {
 	r = &rig{t: t, lines: make(chan string, 1000), printed: &sharedWriter{to: new(strings.Builder)}}
 	r.Session = Session{Seed: 1, Seeds: 1, Out: t.TempDir(), For: 2 * time.Second}
-	r.Scenario = WatchScenario()
+	r.Scenario = drill.WatchScenario()
 	r.Stdout, r.Stderr = r, r
 	load := &r.Scenario.Load
 	load.WarmUp, load.BeatInterval, load.OperationsPerSecond, load.Subscribers = 0, time.Second/2, 50, 1
@@ -251,7 +252,7 @@ func TestOtherCallsWithoutTheOldAPI(t *testing.T) {
 	services, _ := c.ListServices(ctx, route, "team", "G")
 	require.Equal(t, []model.Service{service}, services)
 
-	scenario := WatchScenario()
+	scenario := drill.WatchScenario()
 	scenario.Load.Variety.FullHeartbeats = true
 	_, err = operated.WithTarget(ctx, source.Spec{Live: true}, p.address, scenario)
 	require.ErrorContains(t, err, "full_heartbeats needs HTTP API v1")

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/drill"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
@@ -25,7 +27,7 @@ import (
 func (p *proxied) runScripts(
 	t *testing.T, interrupt func() bool, scripts ...model.Scripted,
 ) (result runner.Result, log string) {
-	s := WatchScenario()
+	s := drill.WatchScenario()
 	s.Load = model.Load{Timeout: 10 * time.Second, BeatInterval: 5 * time.Second, Scripted: scripts}
 	s.Lasts, s.Expect, s.Sometimes = 3*time.Second, scenarios.Expect{verdict.Running: verdict.Holds}, nil
 	spec := source.Spec{Live: true, Login: p.login, Variant: source.Variant{Protocol: string(scripts[0].Protocol)}}
@@ -104,15 +106,14 @@ func TestCleanUpRemovesWhatNoListShows(t *testing.T) {
 func TestCleanUpWarnsAfterAnInterrupt(t *testing.T) {
 	slow.Test(t, "it retries for half a minute in real time")
 	t.Parallel()
-	registered := make(chan struct{})
-	register := sync.OnceFunc(func() { close(registered) })
+	var isRegistered atomic.Bool
 	p := offer{routes: "/v3/client/", refuses: func(r *http.Request) bool {
 		if r.Method == http.MethodPost {
-			register()
+			isRegistered.Store(true)
 		}
-		return r.Method == http.MethodDelete && closed(registered)
+		return r.Method == http.MethodDelete && isRegistered.Load()
 	}}.start(t)
-	result, log := p.runScripts(t, func() bool { return closed(registered) }, disabledInstance(model.HTTP))
+	result, log := p.runScripts(t, isRegistered.Load, disabledInstance(model.HTTP))
 	require.ErrorIs(t, result.Err, context.Canceled)
 	require.Regexp(t,
 		`warning: the clean-up of the namespace muster-\w+ is incomplete: .*could not remove 10.3.0.1:`, log)

@@ -1,10 +1,5 @@
 // Package live implements muster live. A [Session] runs scenarios on processes that muster starts, or on a cluster that
-// already runs.
-//
-// To test the failover of such a cluster, a session either watches while the operator works on it by hand, or injects
-// faults through the operator's commands. In both cases it polls each node. A watch records the outages that it finds
-// as the run's faults. With commands, the polls resolve roles such as leader, show whether a fault had an effect, and
-// hold back the next fault until the cluster has recovered.
+// already runs. Package drill is the stage for faults on such a cluster.
 package live
 
 import (
@@ -51,7 +46,7 @@ type Session struct {
 	Commands     *runbook.File
 	AllowsFaults bool
 	// Watches is set for a watch, which is a single run. For is how long its load lasts unless it is interrupted; 0
-	// means MaxWatch.
+	// means drill.MaxWatch.
 	Watches bool
 	For     time.Duration
 	// Hurry, once closed, ends the wait for a running cluster to settle.

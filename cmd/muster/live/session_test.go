@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,16 +20,17 @@ import (
 	"muster/checker/exit"
 	"muster/checker/history"
 	"muster/checker/verdict"
+	"muster/internal/runner/drill"
 	"muster/internal/runner/live"
 	"muster/internal/runner/operated"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runbook"
-	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/testing/slow"
 	"muster/nodes/loopback"
+	"muster/registries"
 	"muster/scenarios"
 )
 
@@ -75,7 +78,7 @@ func newRig(t *testing.T, nodes int) *rig {
 	require.NoError(t, err)
 	r := &rig{t: t, folder: t.TempDir(), lines: make(chan string, 1000)}
 	r.Session = Session{Spec: source.Spec{Live: true}, Seed: 1, Seeds: 1, Out: t.TempDir()}
-	r.Scenario = WatchScenario()
+	r.Scenario = drill.WatchScenario()
 	r.Stdout, r.Stderr, r.printed = r, r, &sharedWriter{to: new(strings.Builder)}
 	for _, address := range addresses {
 		node := exec.CommandContext(t.Context(), made.Registry, "--addr", address, "--members",
@@ -113,12 +116,12 @@ func (r *rig) output() string { return fmt.Sprint(r.printed.to) }
 
 // serves reports whether all nodes serve.
 func (r *rig) serves() bool {
-	resolved, err := r.Spec.Resolve()
-	require.NoError(r.t, err)
-	probes, err := newProbes(r.t.Context(), &open.System{Resolved: resolved}, nil)
-	require.NoError(r.t, err)
-	for _, p := range probes {
-		if state, err := p.poll(r.t.Context()); p.noStatus != nil || err != nil || !state.Serves {
+	ctx, cancel := context.WithTimeout(r.t.Context(), 5*time.Second)
+	defer cancel()
+	for _, address := range operated.Hosts(r.Spec.Target) {
+		at := netip.MustParseAddrPort(address)
+		member := registries.Member{Host: at.Addr().String(), Ports: []int{int(at.Port())}}
+		if state, err := (ownNode{}).Ask(ctx, new(net.Dialer).DialContext, member); err != nil || !state.Serves {
 			return false
 		}
 	}
@@ -217,7 +220,7 @@ func TestCommandsInjectAPlan(t *testing.T) {
 	require.Len(t, called, 3, "the steady calls outlast a fault that a slow command has postponed")
 	require.Contains(t, ran.Replay, "--commands")
 	require.Contains(t, ran.Replay, "--allow-faults")
-	log, err := os.ReadFile(folder.Path(run.LogsFolder, commandsLog+".jsonl"))
+	log, err := os.ReadFile(folder.Path(run.LogsFolder, drill.CommandsLog+".jsonl"))
 	require.NoError(t, err)
 	require.Contains(t, string(log), ": logged in with $OPERATOR_TOKEN\"")
 	require.NotContains(t, string(log)+r.output(), token)
@@ -287,7 +290,7 @@ func TestNoFaultFollowsANodeThatStaysDown(t *testing.T) {
 	r := newRig(t, 1)
 	r.pauseWith(stop, "true", pauseOne, scenarios.At(1100*time.Millisecond, scenarios.Resume(scenarios.Victims)),
 		scenarios.At(1200*time.Millisecond, scenarios.Pause(scenarios.Node(1))))
-	r.Commands.ReadyWithin = pollTimeout / 10 // it ends before a poll can fail
+	r.Commands.ReadyWithin = 100 * time.Millisecond // it ends before a poll can fail
 	_, wait := r.start()
 	r.await("n1 did not serve within 100ms")
 	require.NoError(t, r.nodes[0].Signal(syscall.SIGCONT)) // so that the namespace can be emptied
@@ -355,6 +358,6 @@ func TestAHurriedWatchIsUndecided(t *testing.T) {
 	close(hurry)
 	require.Equal(t, exit.Failed, wait())
 	folder, ran, _ := r.result()
-	require.Contains(t, ran.Interrupted, errHurried.Error())
+	require.Contains(t, ran.Interrupted, drill.ErrHurried.Error())
 	require.FileExists(t, folder.Path(run.VerdictsFile))
 }

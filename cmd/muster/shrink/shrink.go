@@ -13,7 +13,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/signature"
 	"muster/checker/verdict"
-	"muster/cmd/muster/simulate"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/search/cases"
 	"muster/internal/search/control"
@@ -129,7 +129,7 @@ func (s *reduction) shrink(ctx context.Context) (err error) {
 // keep leaves the reduced run in Out.
 func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error {
 	job := scenarios.Job{Scenario: scenario, Seed: s.failure.Run.Seed, Folder: s.Out}
-	result := simulate.RunAndSave(ctx, s.failure.System, job)
+	result := reported.RunAndSave(ctx, s.failure.System, job)
 	if result.Err != nil {
 		return result.Err
 	}

@@ -18,6 +18,7 @@ import (
 	"muster/internal/runner"
 	"muster/internal/runner/assertions"
 	"muster/internal/runner/execution"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/source"
 	"muster/model/progress"
@@ -75,7 +76,7 @@ func (b Batch) Run(ctx context.Context, jobs []scenarios.Job) (results []runner.
 	bar := terminal.NewBar(b.Stderr, meter)
 	ctx = execution.WithProgress(ctx, bar.Advanced)
 	b.Runner.Done = func(ctx context.Context, result *runner.Result) {
-		writeReport(ctx, result)
+		reported.WriteReport(ctx, result)
 		bar.Finished(result.Job.String(), describe(*result), result.ExitCode() == exit.OK)
 	}
 	for group := range b.groups(jobs) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"muster/cmd/muster/compared"
+	"muster/internal/runner/runs"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
@@ -24,7 +25,7 @@ func (b Batch) writeConformance(out string, results []reports.Result, notRun []r
 	}
 	results = slices.DeleteFunc(slices.Clone(results), func(r reports.Result) bool {
 		s, err := scenarios.Parse(r.Run.Details)
-		isBuiltIn := InCatalog(s) || IsTrial(s) // a family's folder has the run of a trial
+		isBuiltIn := runs.InCatalog(s) || runs.IsTrial(s) // a family's folder has the run of a trial
 		return err != nil || !isBuiltIn || r.Run.Varied.Study != "" || s.Applications.Any()
 	})
 	if !slices.ContainsFunc(results, func(r reports.Result) bool { return r.Run.Scenario != results[0].Run.Scenario }) {

@@ -16,42 +16,18 @@ import (
 	"muster/checker"
 	"muster/checker/exit"
 	"muster/internal/runner"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
-	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/fit"
-	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/model/explanation"
 	"muster/model/run"
 	"muster/reports"
 	"muster/scenarios"
-	"muster/sim/trace"
 )
 
 // JUnitFile is written next to the index page.
 const JUnitFile = "junit.xml"
-
-// writeReport writes the page of a judged run, even if ctx has ended; see runner.Result.WithGrace.
-func writeReport(ctx context.Context, result *runner.Result) {
-	if !result.Judged {
-		return
-	}
-	ctx, cancel := result.WithGrace(ctx)
-	defer cancel()
-	var err error
-	if result.Input != nil {
-		err = reports.WriteRunOf(ctx, *result.Input)
-	} else {
-		err = reports.WriteRun(ctx, result.Job.Folder)
-	}
-	if errors.Is(err, context.Canceled) {
-		err = fmt.Errorf("stopped early; the verdicts are saved, and %s writes the report",
-			run.CommandLine("muster", "report", string(result.Job.Folder)))
-	}
-	if err != nil {
-		result.Err = errors.Join(result.Err, fmt.Errorf("writing the report of %s: %w", result.Job.Folder, err))
-	}
-}
 
 // Check judges an existing run again and rewrites its report.
 func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
@@ -59,45 +35,11 @@ func Check(ctx context.Context, folder run.Folder) (reports.Result, error) {
 		return reports.Result{}, fmt.Errorf("cannot check %s: %w", folder, runs.NotFromTest(r))
 	}
 	result := runner.Judge(ctx, scenarios.Job{Folder: folder}, nil)
-	writeReport(ctx, &result)
+	reported.WriteReport(ctx, &result)
 	if result.Err != nil {
 		return reports.Result{}, result.Err
 	}
 	return reports.ReadResult(folder)
-}
-
-// RunAndSave runs a scenario from a search, and leaves an ordinary run folder with its report. The scenario goes
-// into a file beside the folder, for muster simulate. A scenario of the catalog gets no file; its replay command names
-// it.
-func RunAndSave(ctx context.Context, on *open.System, j scenarios.Job) runner.Result {
-	if len(j.Scenario.Known.Failures) == 0 {
-		j.Scenario.Known = on.Spec.Known
-	}
-	text := j.Scenario.Text()
-	hasFile := !InCatalog(j.Scenario)
-	if hasFile {
-		j.Scenario.File = string(j.Folder) + runs.ScenarioExtension
-		j.Scenario.SharesFile = false
-		j.Scenario.Command = "simulate"
-	}
-	result := runner.Runner{System: on, Options: simulated.Options{Trace: trace.Normal}, Done: writeReport}.One(ctx, j)
-	if result.Err == nil && hasFile {
-		result.Err = renameio.WriteFile(j.Scenario.File, []byte(text), 0o666)
-	}
-	return result
-}
-
-// InCatalog reports whether a scenario comes from the catalog. A file cannot hold it: a file must have another name,
-// and the name decides a run's random choices. A trial needs a file, because its name stands for its whole family.
-func InCatalog(s scenarios.Scenario) bool {
-	_, err := scenarios.Find(s.Name)
-	return err == nil && s.File == "" && !IsTrial(s)
-}
-
-// IsTrial reports whether a scenario is one run of a family.
-func IsTrial(s scenarios.Scenario) bool {
-	isTrialOf := func(f scenarios.Family) bool { return f.Name == s.Name && !f.HasEntry(s) }
-	return slices.ContainsFunc(scenarios.Families(), isTrialOf)
 }
 
 // EachRun calls do for each run at or below paths. If the only path is a folder of runs, it then rewrites that folder's

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"muster/model/document"
@@ -58,4 +59,17 @@ func ReadScenarios(folder string) (all []scenarios.Scenario, _ error) {
 		}
 	}
 	return all, errors.Join(wrong...)
+}
+
+// InCatalog reports whether a scenario comes from the catalog. A file cannot hold it: a file must have another name,
+// and the name decides a run's random choices. A trial needs a file, because its name stands for its whole family.
+func InCatalog(s scenarios.Scenario) bool {
+	_, err := scenarios.Find(s.Name)
+	return err == nil && s.File == "" && !IsTrial(s)
+}
+
+// IsTrial reports whether a scenario is one run of a family.
+func IsTrial(s scenarios.Scenario) bool {
+	isTrialOf := func(f scenarios.Family) bool { return f.Name == s.Name && !f.HasEntry(s) }
+	return slices.ContainsFunc(scenarios.Families(), isTrialOf)
 }

@@ -188,7 +188,7 @@ func (c *comparison) loop(ctx context.Context) error {
 	c.worst, c.failing = map[string]float64{}, map[string]task{}
 	var status atomic.Value
 	status.Store("no run has ended")
-	defer progress.IfSlow(c.Stderr, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
+	defer progress.IfSlow(c.Log, fmt.Sprintf("comparing with %s, for at most %v …", c.named.Name, c.Limit),
 		func() string { return status.Load().(string) })()
 	tasks := func(yield func(task) bool) {
 		for t := c.next(); t.exists() && yield(t); t = c.next() {

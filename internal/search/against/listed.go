@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"muster/checker/facts"
-	"muster/cmd/muster/simulate"
+	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
 	"muster/scenarios"
@@ -60,7 +60,7 @@ func (c *comparison) list(fitted []scenarios.Scenario, named bool) *listed {
 	for _, s := range fitted {
 		s = c.builds.WithoutDefects(s)
 		// Further clients would make it another run than the one that was saved.
-		if !facts.IsSearched(s.Name) && !simulate.IsTrial(s) {
+		if !facts.IsSearched(s.Name) && !runs.IsTrial(s) {
 			s = s.WithFailoverProbe()
 		}
 		l.waiting = append(l.waiting, &candidate{

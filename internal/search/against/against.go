@@ -20,7 +20,7 @@ import (
 	"slices"
 	"time"
 
-	"muster/cmd/muster/simulate"
+	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
@@ -49,8 +49,11 @@ type Options struct {
 	// Again ignores what earlier comparisons have cached.
 	Again bool
 	// Out receives the comparison's folder.
-	Out            string
-	Stdout, Stderr io.Writer
+	Out string
+	// Log gets the progress. Show gets the result once it is saved, with the path of its page. That is "" if the page
+	// could not be written.
+	Log  io.Writer
+	Show func(result reports.Comparison, page string) error
 }
 
 // Simulate compares the builds in scenarios, or in the catalog if there are none. Each gets at least seeds seeds; with
@@ -64,7 +67,7 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 	if err != nil {
 		return err
 	}
-	changed, fitted, err := open.Prepare(ctx, c.Spec, chosen, o.Stderr)
+	changed, fitted, err := open.Prepare(ctx, c.Spec, chosen, o.Log)
 	if err != nil {
 		return err
 	}
@@ -74,7 +77,7 @@ func (o Options) Simulate(ctx context.Context, chosen []scenarios.Scenario, seed
 		omitted = append(omitted, changed.Omitted(s)...)
 		changes = append(changes, fit.Changes(changed.Description, s)...)
 	}
-	fmt.Fprint(o.Stderr, reports.SettingsSummary(omitted, changes))
+	fmt.Fprint(o.Log, reports.SettingsSummary(omitted, changes))
 	c.seeds = seeds
 	c.arguments = arguments
 	c.namesCases = slices.ContainsFunc(chosen, func(s scenarios.Scenario) bool { return !s.IsImplied })
@@ -120,7 +123,7 @@ func (o Options) Explore(ctx context.Context, families, ignored []string, limit 
 	if err := space.Validate(); err != nil {
 		return err
 	}
-	changed, err := open.New(ctx, c.Spec, o.Stderr)
+	changed, err := open.New(ctx, c.Spec, o.Log)
 	if err != nil {
 		return err
 	}
@@ -128,7 +131,7 @@ func (o Options) Explore(ctx context.Context, families, ignored []string, limit 
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(o.Stderr, reports.SettingsSummary(settings.Summary, settings.Changes))
+	fmt.Fprint(o.Log, reports.SettingsSummary(settings.Summary, settings.Changes))
 	return c.run(ctx, changed, func(limited context.Context) (caseSource, error) {
 		return c.searched(ctx, limited, space)
 	})
@@ -149,7 +152,7 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 		return nil, err
 	}
 	o.Spec = resolved.Spec
-	c := &comparison{Options: o, rerun: simulate.RunAndSave}
+	c := &comparison{Options: o, rerun: reported.RunAndSave}
 	c.folder = filepath.Join(o.Out, runs.Name(command, "against", o.Spec.Slug()))
 	if c.named, err = resolved.Base(ctx, o.Against); err != nil {
 		return nil, err
@@ -169,7 +172,7 @@ func (o Options) resolve(ctx context.Context, command string) (_ *comparison, er
 func (c *comparison) run(
 	ctx context.Context, changed *open.System, openCases func(context.Context) (caseSource, error),
 ) (err error) {
-	release, err := runs.Claim(ctx, c.folder, c.Stderr)
+	release, err := runs.Claim(ctx, c.folder, c.Log)
 	if err != nil {
 		return err
 	}

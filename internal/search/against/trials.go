@@ -31,7 +31,7 @@ func (t *trial) hasSite() bool { return t != nil && t.Survey != "" }
 // listTrials surveys families on both builds, and returns the trials of the new one as cases. named is set if the user
 // has named the families.
 func (c *comparison) listTrials(ctx context.Context, families []scenarios.Family, named bool) ([]*candidate, error) {
-	defer progress.IfSlow(c.Stderr, "listing the trials of the families …")()
+	defer progress.IfSlow(c.Log, "listing the trials of the families …")()
 	for _, family := range families {
 		of := trial{family: family, seed: c.firstSeed()}
 		trials, err := c.builds.trials(ctx, c.builds.Changed, of, c.Jobs)

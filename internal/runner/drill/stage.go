@@ -1,4 +1,4 @@
-package live
+package drill
 
 import (
 	"cmp"
@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
@@ -31,11 +30,10 @@ import (
 // targetStage adds polls, an open end and the operator's commands to the stage of a running cluster.
 type targetStage struct {
 	*live.Target
-	session Session
-	// jobs are the session's runs, and scenario is that of this one.
+	drill Drill
+	// jobs are the drill's runs, and scenario is that of this one.
 	jobs     []scenarios.Job
 	scenario scenarios.Scenario
-	log      io.Writer
 	secrets  []secret.Secret
 	// interrupted is closed at the first Ctrl-C.
 	interrupted <-chan struct{}
@@ -65,7 +63,7 @@ func (s *targetStage) watches() bool { return s.injector == nil }
 
 // say prints a line of progress with both clocks, since reports show true time and the cluster's logs the time of day.
 func (s *targetStage) say(format string, arguments ...any) {
-	fmt.Fprintf(s.log, "%s %7.1f s  %s\n", time.Now().Format(time.TimeOnly), s.Now().Seconds(),
+	fmt.Fprintf(s.drill.Log, "%s %7.1f s  %s\n", time.Now().Format(time.TimeOnly), s.Now().Seconds(),
 		words.OneLine(fmt.Sprintf(format, arguments...)))
 }
 
@@ -172,7 +170,7 @@ func (s *targetStage) trackObservers(line run.LogLine) {
 func (s *targetStage) stopAt() time.Duration {
 	switch {
 	case s.watches():
-		return cmp.Or(s.session.For, MaxWatch)
+		return cmp.Or(s.drill.For, MaxWatch)
 	case s.scenario.Load.Stop == 0:
 		return 0
 	}
@@ -189,8 +187,8 @@ func (s *targetStage) Advance(ctx context.Context, until time.Duration) error {
 	}
 	now, watches := s.Now(), s.watches()
 	switch {
-	case watches && closed(s.session.Hurry):
-		return errHurried
+	case watches && closed(s.drill.Hurry):
+		return ErrHurried
 	case s.stopped > 0:
 	case s.stopAt() > 0 && now >= s.stopAt() || watches && closed(s.interrupted):
 		s.stopped = now
@@ -251,14 +249,14 @@ func (s *targetStage) Finish(ctx context.Context) (execution.Ending, error) {
 	}
 	if !s.watches() {
 		if operated.HasFaults(s.scenario) {
-			ending.Flags = append(ending.Flags, "--commands", s.session.Commands.Path(), "--allow-faults")
+			ending.Flags = append(ending.Flags, "--commands", s.drill.Commands.Path(), "--allow-faults")
 		}
-		ending.Options[run.OptionCommands] = s.session.Commands.Path()
+		ending.Options[run.OptionCommands] = s.drill.Commands.Path()
 		return ending, errors.Join(undone, err)
 	}
 	ending.Flags = append(ending.Flags, "--watch")
-	if s.session.For > 0 {
-		ending.Flags = append(ending.Flags, "--for", s.session.For.String())
+	if s.drill.For > 0 {
+		ending.Flags = append(ending.Flags, "--for", s.drill.For.String())
 	}
 	ending.Options["load-stopped"] = cmp.Or(s.stopped, s.Now()).Round(time.Millisecond).String()
 	s.say("outages: %d; judging the run", len(s.Unplanned()))

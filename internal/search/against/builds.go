@@ -59,7 +59,7 @@ func (o *outcome) broken() bool {
 func (c *comparison) openBuilds(ctx context.Context, changed *open.System) (b builds, err error) {
 	b = builds{changed: changed, cache: openCache(c.Again)}
 	b.restrict = func(s scenarios.Scenario) (scenarios.Scenario, bool) { return s, true }
-	if b.base, err = changed.OpenBase(ctx, c.named, c.Stderr); err == nil {
+	if b.base, err = changed.OpenBase(ctx, c.named, c.Log); err == nil {
 		b.Builds = exact.Builds{Base: b.base.Programs, Changed: changed.Programs, Defects: changed.Spec.Defects}
 		b.baseKey, err = b.base.Programs.Build()
 	}

@@ -21,6 +21,7 @@ import (
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/model/run"
+	"muster/reports"
 	"muster/scenarios"
 )
 
@@ -58,7 +59,7 @@ func (s *staged) first(of *candidate, base, changed *outcome) {
 // result returns the exit code and the printed report.
 func (s *staged) result(t *testing.T) (int, string) {
 	var text strings.Builder
-	s.Stdout = &text
+	s.Show = func(result reports.Comparison, _ string) error { return result.WriteText(&text) }
 	return exit.Code(s.report(t.Context(), nil)), text.String()
 }
 

@@ -1,4 +1,4 @@
-package live
+package drill
 
 import (
 	"context"
@@ -15,8 +15,8 @@ import (
 	"muster/model/run"
 )
 
-// commandsLog is the name of the log with the commands and their output, as if it were a machine's.
-const commandsLog = "commands"
+// CommandsLog is the name of the log with the commands and their output, as if it were a machine's.
+const CommandsLog = "commands"
 
 // fault is a step that did harm.
 type fault struct {
@@ -69,7 +69,7 @@ func (s *targetStage) awaitServing(ctx context.Context, since time.Duration) err
 			return nil
 		}
 	}
-	within := s.session.Commands.ReadyWithin
+	within := s.drill.Commands.ReadyWithin
 	for limit := s.Now() + within; ; {
 		missing, certain := s.tracker.notServing(since)
 		switch failure := s.pollFailure.Load(); {
@@ -91,7 +91,7 @@ func (s *targetStage) awaitServing(ctx context.Context, since time.Duration) err
 // execute runs a command, and records it with its output.
 func (s *targetStage) execute(ctx context.Context, c runbook.Command) error {
 	record := func(at time.Duration, text string) {
-		s.recorder.Printed(commandsLog, run.LogLine{T: at, Boot: 1, Stream: 1, Text: c.Machine + ": " + text})
+		s.recorder.Printed(CommandsLog, run.LogLine{T: at, Boot: 1, Stream: 1, Text: c.Machine + ": " + text})
 	}
 	shown, began := "$ "+c.Shown(s.secrets), time.Now()
 	s.say("%s: %s", c.Machine, shown)
@@ -150,12 +150,12 @@ func (s *targetStage) undoAll(ctx context.Context) error {
 		s.say("THE CLUSTER IS NOT RESTORED; repeat the failed commands with: muster live --undo run")
 		return fmt.Errorf("undoing the faults: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.session.Commands.ReadyWithin)
+	ctx, cancel := context.WithTimeout(ctx, s.drill.Commands.ReadyWithin)
 	defer cancel()
 	var waiting sync.WaitGroup
 	for _, p := range s.probes {
 		waiting.Go(func() {
-			for !closed(s.session.Hurry) {
+			for !closed(s.drill.Hurry) {
 				state, err := p.poll(ctx)
 				serves := err == nil && state.Serves
 				if serves || errors.Is(err, target.ErrAdapterFailed) {

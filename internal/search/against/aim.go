@@ -69,7 +69,7 @@ func (a *aim) weight(b *coverage.Block) float64 { return cmp.Or(a.weights[b], 1)
 
 // locateChanges sets the aim. If the changed lines cannot be found, the comparison continues without, and says so.
 func (c *comparison) locateChanges(ctx context.Context) {
-	defer progress.IfSlow(c.Stderr, "locating the changed lines …")()
+	defer progress.IfSlow(c.Log, "locating the changed lines …")()
 	err := ctx.Err() // with warm caches, locate may never look at ctx
 	if err == nil {
 		err = c.builds.Locate(ctx)

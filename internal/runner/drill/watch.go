@@ -1,4 +1,4 @@
-package live
+package drill
 
 import (
 	"errors"
@@ -39,8 +39,8 @@ func WatchScenario() scenarios.Scenario {
 	}
 }
 
-// errHurried ends a watch that was interrupted twice.
-var errHurried = errors.New("interrupted before the cluster had settled")
+// ErrHurried ends a watch that was interrupted twice.
+var ErrHurried = errors.New("interrupted before the cluster had settled")
 
 // settled returns when a watch has seen enough to be judged, given the time at which its load stopped. The result
 // changes as outages begin and end.

@@ -17,7 +17,6 @@ import (
 	"muster/checker/facts"
 	"muster/checker/regression"
 	"muster/checker/verdict"
-	"muster/cmd/muster/simulate"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system"
 	"muster/internal/runner/system/fit"
@@ -130,7 +129,7 @@ func (c *comparison) reportIdentical() error {
 	return c.write(regression.Report{Outcome: regression.NoWorse, Caveats: []string{"both are the same program"}}, nil)
 }
 
-// write prints and saves a report. Its error carries the exit code, and includes an earlier one.
+// write saves and shows a report. Its error carries the exit code, and includes an earlier one.
 func (c *comparison) write(r regression.Report, earlier error) error {
 	r.Base, r.Changed = c.named.Name, cmp.Or(c.builds.changed.Server.ID, "the work tree")
 	if len(c.Spec.Defects) > 0 {
@@ -138,11 +137,12 @@ func (c *comparison) write(r regression.Report, earlier error) error {
 	}
 	r.Warnings, r.Notes = c.named.Notes, append(r.Notes, c.notes...)
 	result := reports.Comparison{Report: r}
-	err := cmp.Or(result.WriteText(c.Stdout), result.WriteFiles(c.folder))
+	page := ""
+	err := result.WriteFiles(c.folder)
 	if err == nil {
-		fmt.Fprintln(c.Stdout, filepath.Join(c.folder, reports.ComparisonFile))
+		page = filepath.Join(c.folder, reports.ComparisonFile)
 	}
-	err = errors.Join(earlier, err)
+	err = errors.Join(earlier, cmp.Or(c.Show(result, page), err))
 	return exit.With(exit.Worse(result.ExitCode(), exit.Code(err)), err)
 }
 
@@ -158,7 +158,7 @@ func (c *comparison) job(of *candidate, seed uint64) scenarios.Job {
 
 // saveScenario writes the scenario file of a run, and returns its path. For the catalog, it returns the name.
 func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
-	if simulate.InCatalog(of.scenario) {
+	if runs.InCatalog(of.scenario) {
 		return of.scenario.Name, nil
 	}
 	j := c.job(of, seed)
@@ -169,7 +169,7 @@ func (c *comparison) saveScenario(of *candidate, seed uint64) (string, error) {
 // specOfFiles returns the spec without the options that saved scenario files contain. The catalog needs them.
 func (c *comparison) specOfFiles() source.Spec {
 	spec := c.Spec
-	inCatalog := func(s *candidate) bool { return simulate.InCatalog(s.scenario) }
+	inCatalog := func(s *candidate) bool { return runs.InCatalog(s.scenario) }
 	if slices.ContainsFunc(slices.Concat(c.listed, c.started), inCatalog) {
 		return spec
 	}
