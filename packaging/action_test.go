@@ -55,17 +55,19 @@ func TestTheActionComparesAPullRequest(t *testing.T) {
 	base := strings.TrimSpace(shell(t, folder, []string{"GIT_CONFIG_GLOBAL=" + os.DevNull}, `git init -q -b pr origin
 		for i in 1 2; do git -C origin -c user.name=a -c user.email=a@b commit -q --allow-empty -m $i; done
 		git -C origin branch main HEAD~; git -C origin rev-parse main`))
-	compared := `[^\n]* --against ` + base + ` --for 3m\nstatus 1\nWORSE\n\nreport .*commit\n$`
+	compared := `[^\n]* --against ` + base +
+		` --for 3m\nstatus 1\n## muster: failed\. Against the base: WORSE\n\n### Scenarios: report .*commit\n$`
+	const passed = "status 0\n## muster: passed. Scenarios: report"
 	for inputs, want := range map[string]string{
 		"NODE=./n PULL_REQUEST_BASE=" + base:                     "\nexplore" + compared,
 		"NODE=./n SCENARIOS=calm AGAINST=origin/main":            "\nsimulate calm" + compared,
-		"NODE=./n AGAINST=none PULL_REQUEST_BASE=" + base:        "status 0\nreport",
-		"NODE=example.com/n@v1.0 PULL_REQUEST_BASE=" + base:      "status 0\nreport",
-		"PULL_REQUEST_BASE=" + base:                              "status 0\nreport",
-		"NODE=./n":                                               "status 0\nreport",
+		"NODE=./n AGAINST=none PULL_REQUEST_BASE=" + base:        passed,
+		"NODE=example.com/n@v1.0 PULL_REQUEST_BASE=" + base:      passed,
+		"PULL_REQUEST_BASE=" + base:                              passed,
+		"NODE=./n":                                               passed,
 		"NODE=./n FAIL_ON_DIFFERENCE=true AGAINST=" + base:       "--for 3m --fail-on-difference\nstatus 1",
 		"NODE=./n FAIL_ON_DIFFERENCE=yes":                        "must be true or false, got yes\nstatus 2",
-		"NODE=./n PULL_REQUEST_HEAD=0 PULL_REQUEST_BASE=" + base: "status 2\nNothing could be compared",
+		"NODE=./n PULL_REQUEST_HEAD=0 PULL_REQUEST_BASE=" + base: "status 2\n[^\n]*undecided[^\n]*Nothing could be",
 	} {
 		environment := append(strings.Fields(inputs), "OUT=o", "GITHUB_STEP_SUMMARY=summary", "F="+folder, "R="+root(t))
 		require.Regexp(t, "(?s)"+want, shell(t, t.TempDir(), environment, `git clone -q --depth 1 "file://$F/origin" .
@@ -138,13 +140,14 @@ func TestTheActionReadsABaselineBeforeItReplacesIt(t *testing.T) {
 		esac`), 0o777))
 	environment := []string{"MUSTER=./muster", "OUT=o", "BASELINE=o/baseline.json", "GITHUB_STEP_SUMMARY=summary"}
 	require.Contains(t, shell(t, folder, environment,
-		"mkdir o; echo old >$BASELINE; '"+root(t)+"/packaging/ci'; cat summary $BASELINE"), "compared with old\nnew\n")
+		"mkdir o; echo old >$BASELINE; '"+root(t)+"/packaging/ci'; cat summary $BASELINE"),
+		"compared with old\n\nnew\n")
 }
 
 func TestTheSummaryOfTheActionFitsIntoOneStep(t *testing.T) {
 	folder := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(folder, "muster"), []byte(`#!/bin/sh
-		report() { echo "# $1"; yes "| a row |" | head -n 100000; }
+		report() { echo "## muster: of-$1"; yes "| a row |" | head -n 100000; }
 		case "$*" in
 		*--against*) mkdir -p .o/against/a; report base >.o/against/a/comparison.md ;;
 		report*) report runs ;;
@@ -155,7 +158,8 @@ func TestTheSummaryOfTheActionFitsIntoOneStep(t *testing.T) {
 	environment := []string{"MUSTER=./muster", "OUT=.o", "BASELINE=b.json", "AGAINST=.", "GITHUB_STEP_SUMMARY=summary"}
 	summary := shell(t, folder, environment, "'"+root(t)+"/packaging/ci' >/dev/null; cat summary")
 	require.Less(t, len(summary), 1<<20)
-	require.Equal(t, []string{"# base", "# runs", "# baseline"}, regexp.MustCompile(`# \w+`).FindAllString(summary, -1))
+	require.Equal(t, []string{"of-base", "of-runs", "of-baseline"},
+		regexp.MustCompile(`of-\w+`).FindAllString(summary, -1))
 	require.Equal(t, 3, strings.Count(summary, "| a row |\n\n**The rest is left out**"))
 }
 
@@ -164,4 +168,41 @@ func TestTheActionUploadsAHiddenFolder(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, strings.Count(string(action), "uses: actions/upload-artifact"),
 		strings.Count(string(action), "/**/.*\n        include-hidden-files: true\n"))
+}
+
+func TestTheSummaryBeginsWithTheJobsResultAndItsCause(t *testing.T) {
+	folder := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(folder, "muster"), []byte(`#!/bin/sh
+		report() { printf '## muster: code %s\n\n### %s\n\n' "$2" "$1"; }
+		case "$*" in
+		*--against*) mkdir -p o/against/a; report difference $A >o/against/a/comparison.md; exit $A ;;
+		simulate*) echo table; exit $S ;;
+		report*) report table $S ;;
+		"compare --write"*) exit $W ;;
+		compare*) report regression $B; exit $B ;;
+		esac`), 0o777))
+	const fold = "<details><summary>Details</summary>"
+	for codes, want := range map[string][]string{
+		"A=2 S=0 B=1 W=0": {
+			"status 1", "## muster: failed. Against the baseline: code 1", "### regression",
+			"### Against the base: code 2", "#### difference", "### Scenarios: code 0", fold, "#### table", "</details>",
+		},
+		"A=0 S=0 B=0 W=0": {
+			"status 0", "## muster: passed. Against the base: code 0", "### difference",
+			"### Scenarios: code 0", "#### table", "### Against the baseline: code 0", "#### regression",
+		},
+		"A=0 S=0 B=0 W=2": {
+			"status 2",
+			"## muster: undecided. Saving the baseline: muster exited with 2; see the job's log for the reason.",
+			"### Against the base: code 0", fold, "#### difference", "</details>",
+			"### Scenarios: code 0", fold, "#### table", "</details>",
+			"### Against the baseline: code 0", fold, "#### regression", "</details>",
+		},
+	} {
+		environment := append(strings.Fields(codes),
+			"MUSTER=./muster", "OUT=o", "BASELINE=b.json", "AGAINST=.", "GITHUB_STEP_SUMMARY=summary")
+		said := shell(t, folder, environment,
+			"set +e; rm -f summary; '"+root(t)+"/packaging/ci' >/dev/null 2>&1; echo status $?; grep . summary")
+		require.Equal(t, strings.Join(want, "\n")+"\n", said, codes)
+	}
 }
