@@ -17,15 +17,10 @@ import (
 	"muster/reports/brief"
 )
 
-// brief returns what went wrong in the run, with what it has left out of the user's request.
+// brief returns what went wrong in the run.
 func (r Result) brief() brief.Brief {
 	r.Run.Interrupted = r.EndedEarly()
 	b := brief.Of(r.Run, r.Verdicts)
-	if facts.IsSearched(r.Run.Scenario) { // nobody has asked for its steps
-		r.Omitted = slices.DeleteFunc(slices.Clone(r.Omitted), func(o run.Omission) bool {
-			return o.Kind == run.NotInjected
-		})
-	}
 	switch {
 	case len(b.Items) > 0:
 	case !r.Judged:
@@ -39,14 +34,18 @@ func (r Result) brief() brief.Brief {
 		b.Notes = append(b.Notes, brief.Note{Label: "tried", Text: r.Run.Claim},
 			brief.Note{Label: "family", Text: r.Tally.String()})
 	}
-	b.Notes = append(b.Notes, caveats(r)...)
-	b.Notes = append(b.Notes, r.lostOverrideNotes()...)
-	requestedOmissions(r).each(func(key omissionKey, names, _ string) {
-		b.Notes = append(b.Notes, brief.Note{Label: string(key.kind), Text: names, Why: key.why})
-	})
-	b.Notes = append(b.Notes, partlyChecked([]Result{r})...)
-	b.Notes = append(b.Notes, untestedCalls([]Result{r})...)
-	b.Notes = append(b.Notes, imitationNotes(r)...)
+	return b
+}
+
+// briefWithNotes returns the run's brief with its deciding notes.
+func (r Result) briefWithNotes() brief.Brief {
+	if facts.IsSearched(r.Run.Scenario) { // nobody has asked for its steps
+		r.Omitted = slices.DeleteFunc(slices.Clone(r.Omitted), func(o run.Omission) bool {
+			return o.Kind == run.NotInjected
+		})
+	}
+	b := r.brief()
+	b.Notes = append(b.Notes, notesOn([]Result{r}, omissionsOf(r)).Deciding...)
 	return b
 }
 
@@ -69,7 +68,7 @@ func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
 // what to run next. An empty title stands for the run's own. The notes precede the last two lines.
 func (r Result) Screen(title string, notes ...string) string {
-	b := r.brief()
+	b := r.briefWithNotes()
 	for _, note := range notes {
 		if note != "" {
 			b.Notes = append(b.Notes, brief.Note{Text: note})
@@ -122,34 +121,33 @@ func knownOf(results ...Result) (t knownfile.Tally) {
 	return t
 }
 
-// screens describes the first run with each set of failures, up to maxDescribedRuns of them.
+// failureKinds is the same for runs that have failed in the same ways. It is empty for a run without a failure.
+func (r Result) failureKinds() (kinds string) {
+	for _, f := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
+		kinds += fmt.Sprintln(f.Signature)
+	}
+	return kinds
+}
+
+// screens describes the first run with each set of failures, up to maxDescribedRuns of them. It leaves out the notes,
+// which the caller gives once for all runs.
 func screens(results []Result) (text string) {
 	seen, others := map[string]bool{}, 0
-	var inOrder []Result
 	for _, g := range groups(results) {
-		inOrder = append(inOrder, g.results...)
-	}
-	for _, r := range inOrder {
-		var kinds []signature.Signature
-		for _, f := range signature.Failures(r.Run, r.Judged, r.Verdicts) {
-			kinds = append(kinds, f.Signature)
-		}
-		switch key := fmt.Sprint(kinds); {
-		case len(kinds) == 0:
-		case seen[key] || len(seen) == maxDescribedRuns:
-			others++
-		default:
-			r.Omitted = nil // the caller names them once for all runs
-			r.Figures.LostOverrides = nil
-			seen[key], text = true, text+"\n"+r.Screen("")
+		for _, r := range g.results {
+			switch kinds := r.failureKinds(); {
+			case kinds == "":
+			case seen[kinds] || len(seen) == maxDescribedRuns:
+				others++
+			default:
+				seen[kinds] = true
+				text += r.screen(r.title(), r.brief()) + "\n"
+			}
 		}
 	}
 	if others > 0 {
-		text += fmt.Sprintf("\n%s not described here.",
-			words.Plural(others, "more run that did not pass is", "more runs that did not pass are"))
-	}
-	if text != "" {
-		text += "\n"
+		text += words.Plural(others, "more run that did not pass is", "more runs that did not pass are") +
+			" not described here.\n"
 	}
 	return text
 }
@@ -165,6 +163,8 @@ type shownBrief struct {
 	// Incidents are all but the Unlisted ones.
 	Incidents []verdict.Incident
 	Unlisted  int
+	// AllNotes lacks only the omissions that change no decision.
+	AllNotes notes
 }
 
 func (r Result) showBrief() shownBrief {
@@ -174,6 +174,7 @@ func (r Result) showBrief() shownBrief {
 	inside := r
 	inside.Folder = "" // the page's paths are relative to its folder
 	shown.Brief = inside.wholeBrief(maxListedHarms)
+	shown.AllNotes = notes{shown.Notes, notesOn([]Result{r}, omissions{}).Details}
 	if brief.Explainable(r.Run, r.Verdicts) {
 		shown.Next = brief.Next(r.Folder, r.Run, r.Verdicts)
 	}

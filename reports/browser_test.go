@@ -209,7 +209,7 @@ func TestRunPageInABrowser(t *testing.T) {
 func TestIndexInABrowser(t *testing.T) {
 	out := t.TempDir()
 	folders := writeFolders(t, out, newFixture(1), newFixture(2), asExpected(1))
-	require.NoError(t, WriteIndex(t.Context(), out, folders))
+	require.NoError(t, WriteIndex(out, folders))
 	path := run.Folder(out).Path(IndexFile)
 	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
 		require.Equal(t, 3, evaluate[int](t, ctx, picturesDrawn),

@@ -19,7 +19,7 @@ import (
 const (
 	probeOnOneSide = "only one side ran with --failover-probe"
 	otherScenario  = "the scenario has changed since the base ran it (write the baseline again)"
-	harshOnOneSide = "only one side had harsh settings (give it --production)"
+	harshOnOneSide = "only one side had the settings that provoke bugs (give it --production)"
 	otherUnit      = "their units differ"
 	otherMeaning   = "an earlier release measured them differently (write the baseline again)"
 )

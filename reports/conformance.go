@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,12 +26,9 @@ type Tested struct {
 }
 
 // WriteConformance writes a page into out that shows, for each system, each guarantee under each family of faults. The
-// failover times follow. The run folders must be below out.
-func WriteConformance(out string, systems []Tested, failover TablesPage) error {
-	data := struct {
-		Systems  []conformance
-		Failover TablesPage
-	}{Failover: failover}
+// run folders must be below out.
+func WriteConformance(out string, systems []Tested) error {
+	var data struct{ Systems []conformance }
 	var all []Result
 	for _, system := range systems {
 		all = append(all, system.Results...)
@@ -243,4 +241,12 @@ func (c *conformance) conclude(runs int) {
 	default:
 		c.Headline, c.Mood = fmt.Sprintf("%s checked in %s, none violated", judged, of), "good"
 	}
+}
+
+// Allowed describes what each tolerance has excused.
+func (c conformance) Allowed() (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(c.Excused)) {
+		all = append(all, describeTolerance(name, words.Counted(c.Excused[name], "case")))
+	}
+	return all
 }

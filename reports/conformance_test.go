@@ -51,7 +51,7 @@ func TestConformance(t *testing.T) {
 	}, c.Rows)
 	require.Equal(t, "1 of 1 guarantee violated, in 1 of 5 runs", c.Headline)
 
-	require.NoError(t, WriteConformance(out, []Tested{system}, TablesPage{}))
+	require.NoError(t, WriteConformance(out, []Tested{system}))
 	text, err := os.ReadFile(filepath.Join(out, ConformanceFile))
 	require.NoError(t, err)
 	require.Contains(t, string(text), `href="isolated/report.html">violated</a>`)

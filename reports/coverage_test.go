@@ -28,18 +28,25 @@ func TestVerdictsThatAreCheckedInPartAreNamed(t *testing.T) {
 		{Property: verdict.NoLoss, Outcome: verdict.Holds, Unchecked: "it is too short"},
 		{Property: verdict.Expiry, Outcome: verdict.Holds, Unchecked: "no removal was due"},
 	}}
-	require.Empty(t, commonNotes([]Result{whole, whole}))
-	require.Regexp(t, `^not checked: part of durable “[^”]+” and no-loss “[^”]+” \(it\sis\stoo\sshort\)\n`+
-		`not checked: part of expiry “[^”]+” \(no removal was due\)\n$`, commonNotes([]Result{brief}))
+	require.Empty(t, decidingNotes([]Result{whole, whole}))
+	require.Regexp(t, `^not checked: part of durable “[^”]+” and no-loss “[^”]+” \(it is too short\)\n`+
+		`not checked: part of expiry “[^”]+” \(no removal was due\)\n$`, decidingNotes([]Result{brief}))
 	require.Regexp(t, `^not checked in 1 of 2 runs: part of durable “[^”]+”,\sno-loss\s“[^”]+”\sand\sexpiry`,
-		commonNotes([]Result{whole, brief}))
+		decidingNotes([]Result{whole, brief}))
 }
 
 func TestFailuresThatWereNotJudgedAreNamed(t *testing.T) {
 	const failed = "466 heartbeats failed at n1 and n2 over 180 s"
 	whole := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds}}}
 	cut := Result{Verdicts: []verdict.Verdict{{Property: verdict.Available, Outcome: verdict.Holds, Unjudged: failed}}}
-	require.Empty(t, commonNotes([]Result{whole, whole}))
-	require.Contains(t, commonNotes([]Result{cut}), "not checked: "+failed)
-	require.Contains(t, commonNotes([]Result{whole, cut}), "not checked: calls failed in 1 of 2 runs; in ")
+	require.Empty(t, decidingNotes([]Result{whole, whole}))
+	require.Contains(t, decidingNotes([]Result{cut}), "not checked: "+failed)
+	require.Contains(t, decidingNotes([]Result{whole, cut}), "not checked: calls failed in 1 of 2 runs; in ")
+}
+
+func decidingNotes(results []Result) (text string) {
+	for _, note := range notesOn(results, omissionsOf(results...)).Deciding {
+		text += note.String() + "\n"
+	}
+	return text
 }

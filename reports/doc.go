@@ -13,6 +13,8 @@
 //	the sentence about a harm                      reports/opening/harms.go
 //	the rest of a run's screen in a terminal       reports/brief/brief.go
 //	the list of many runs in a terminal            table.go
+//	a review, or the table of --vary               grid.go; review.go and study.go fill it
+//	a note, and whether only -v shows it           notes.go
 //	a section of a run's page                      run.go, templates/run.html
 //	the picture at the top of that page            overview.go, plots/overview.go
 //	another plot, drawn with gonum/plot            pictures.go, and a file in reports/plots

@@ -10,9 +10,6 @@ import (
 	"muster/reports/brief"
 )
 
-// imitationPage says how well the imitation of Nacos agrees with the real one.
-const imitationPage = "see docs/reference/timings.md"
-
 func (r Result) imitatedRelease() nacosrelease.Release {
 	return nacosrelease.Release(r.Run.Options[run.OptionNacosRelease])
 }
@@ -45,26 +42,8 @@ func exaggerated(results ...Result) (names []string) {
 	return names
 }
 
-// imitationNotes returns the caveats of a run that imitated Nacos.
-func imitationNotes(r Result) (notes []brief.Note) {
-	if r.imitated() == "" {
-		return nil
-	}
-	release := r.imitatedRelease()
-	caveat := brief.Note{Text: "--as-nacos only imitates " + release.Name(r.Run.Profile), Why: imitationPage}
-	if count := len(release.Defects()); count > 0 {
-		caveat.Why = "with " + words.Counted(count, "known defect") + "; " + imitationPage
-	}
-	notes = append(notes, caveat)
-	if names := exaggerated(r); len(names) > 0 {
-		text := words.Plural(len(names), "defect is", "defects are") + " rarer in real Nacos"
-		notes = append(notes, brief.Note{Text: text, Why: strings.Join(names, ", ")})
-	}
-	return notes
-}
-
-// imitationLines is imitationNotes for the table of several runs.
-func imitationLines(results []Result) string {
+// imitationNotes returns the caveats of the runs that imitated Nacos. Some of the notes are empty.
+func imitationNotes(results []Result) []brief.Note {
 	var all []string
 	for _, r := range results {
 		if imitated := r.imitated(); imitated != "" && !slices.Contains(all, imitated) {
@@ -72,12 +51,10 @@ func imitationLines(results []Result) string {
 		}
 	}
 	if len(all) == 0 {
-		return ""
+		return nil
 	}
-	caveat := "--as-nacos only imitates " + words.ListOf(all) + ", and misses some of its failures; " + imitationPage
-	text := words.Paragraph(caveat)
-	if names := exaggerated(results...); len(names) > 0 {
-		text += words.Paragraph("rarer in real Nacos: " + strings.Join(names, ", "))
-	}
-	return text
+	return []brief.Note{{
+		Text: "--as-nacos only imitates " + words.ListOf(all) + ", and misses some of its failures",
+		Why:  "see docs/reference/timings.md",
+	}, {Label: "rarer in real Nacos", Text: strings.Join(exaggerated(results...), ", ")}}
 }

@@ -1,17 +1,13 @@
 package reports
 
 import (
-	"context"
 	"fmt"
 	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 
-	"muster/checker/account"
-	"muster/checker/verdict"
 	"muster/model/run"
-	"muster/model/words"
 	"muster/reports/brief"
 	"muster/reports/opening"
 )
@@ -21,7 +17,7 @@ const IndexFile = "index.html"
 
 // WriteIndex writes index.html, an overview of the runs, into the folder out. Its links to the runs' pages are
 // relative.
-func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
+func WriteIndex(out string, folders []run.Folder) error {
 	results, err := ReadResults(folders)
 	if err != nil {
 		return err
@@ -30,20 +26,13 @@ func WriteIndex(ctx context.Context, out string, folders []run.Folder) error {
 	if err != nil {
 		return err
 	}
-	pictures := slices.Clone(shown.Pictures)
-	for _, s := range shown.Studies {
-		pictures = append(pictures, s.Pictures...)
-	}
-	return writeIndex(ctx, out, "index.html", shown, pictures)
+	return shown.write(out)
 }
 
-// writeIndex fills a template and writes it as the index page of a folder, with its pictures.
-func writeIndex(ctx context.Context, out, template string, shown any, pictures []shownPicture) error {
-	text, err := page(template, shown)
+// write writes the page as the index of a folder.
+func (p indexPage) write(out string) error {
+	text, err := page("index.html", p)
 	if err != nil {
-		return err
-	}
-	if err := writePictures(ctx, run.Folder(out), pictures); err != nil {
 		return err
 	}
 	if err := run.Folder(out).WriteFile(IndexFile, text); err != nil {
@@ -52,113 +41,73 @@ func writeIndex(ctx context.Context, out, template string, shown any, pictures [
 	return nil
 }
 
-// indexPage is what the template index.html shows.
+// indexPage is what the template index.html shows, for the runs in a folder or for a sweep.
 type indexPage struct {
 	Headline, Mood string
 	// Report is the link to the report of the only run, or "".
-	Report    string
-	Omitted   []string
-	Review    *review
-	Studies   []shownStudy
-	Matrix    matrix
+	Report string
+	// Progress is empty unless a sweep lacks runs. Refresh is in seconds, and zero once the sweep has ended.
+	Progress string
+	Refresh  float64
+
+	Grids     []grid
 	Failures  []shownFailure
+	Matrix    matrix
+	Notes     notes
 	Scenarios []indexScenario
-	Pictures  []shownPicture
 }
 
 // OpensWithTables reports whether the scenarios are so few that their tables come first.
 func (p indexPage) OpensWithTables() bool {
-	return len(p.Scenarios) <= maxDescribedRuns && len(p.Studies) == 0 && p.Review == nil
+	return len(p.Scenarios) <= maxDescribedRuns && len(p.Grids) == 0
 }
 
 type indexScenario struct {
 	Title, Claim, Anchor string
-	Headline, Mood       string
-	Runs                 []indexRun
-	Rows                 []indexRow
-	Table                opening.Table
-	// Worst describes the worst harm of all its runs.
-	Worst string
-}
-
-type indexRun struct{ Seed, Link, Interrupted string }
-
-// indexRow is one property over the seeds.
-type indexRow struct {
-	Property verdict.Property
-	Cells    []indexCell
+	// Seeds link to its runs, the worst first.
+	Seeds []indexCell
+	Table opening.Table
 }
 
 type indexCell struct {
 	Mood, Symbol, Link, Title string
 }
 
-func indexOf(out string, results []Result) (indexPage, error) {
+func indexOf(out string, results []Result) (p indexPage, _ error) {
 	count, omitted, err := overviewOf(results, out)
 	if err != nil {
-		return indexPage{}, err
+		return p, err
 	}
-	p := indexPage{Omitted: append(omitted.lines(), knownOf(results...).Lines()...)}
-	var rows []matrixRow
-	var failures Failures
 	links := map[run.Folder]string{}
-	for _, g := range groups(results) {
-		one := indexScenario{Title: g.title(), Claim: g.claim, Anchor: anchor(g.title()), Table: g.table()}
-		for _, r := range g.results {
-			link, err := relative(out, string(r.Folder))
-			if err != nil {
-				return p, fmt.Errorf("the index in %s cannot link to %s: %w", out, r.Folder, err)
-			}
-			links[r.Folder] = link + "/" + run.ReportFile
-			one.Runs = append(one.Runs, indexRun{Seed: r.Seed(), Link: links[r.Folder], Interrupted: r.Run.Interrupted})
-			failures.Add(r)
+	for _, r := range results {
+		if links[r.Folder], err = relative(out, r.Folder.Path(run.ReportFile)); err != nil {
+			return p, fmt.Errorf("the index in %s cannot link to %s: %w", out, r.Folder, err)
 		}
-		rows = append(rows, g.matrixRow(one.Runs))
-		if one.Headline, one.Mood = countRuns(g.results).headline(); one.Mood == "good" {
-			one.Headline = fmt.Sprintf("%s as expected", words.Counted(len(g.results), "run"))
-		}
-		for _, property := range g.properties() {
-			row := indexRow{Property: property}
-			for i, r := range g.results {
-				row.Cells = append(row.Cells, indexCellOf(r, property, one.Runs[i].Link))
-			}
-			one.Rows = append(one.Rows, row)
-		}
-		one.Worst = g.worstHarm()
-		p.Scenarios = append(p.Scenarios, one)
 	}
-	if p.Headline, p.Mood = count.headline(); p.Mood == "good" && count.Inapplicable == 0 {
-		p.Headline = fmt.Sprintf("%s of %s, every verdict as expected",
-			words.Counted(len(results), "run"), words.Counted(len(p.Scenarios), "scenario"))
-	}
-	p.Matrix = newMatrix(rows)
 	linkOf := func(r Result) string { return links[r.Folder] }
-	var others []Result
-	p.Review, others = newReview(results, linkOf)
-	p.Studies, p.Failures = showStudies(others, linkOf), showFailures(failures.List(), linkOf)
-	if len(results) > 1 {
-		p.Pictures = distributions(NewSet(results).samplesOf, everyRun)
-	} else if len(results) == 1 {
-		p.Report = links[results[0].Folder]
+	var rows []matrixRow
+	var inOrder []Result
+	for _, g := range groups(results) {
+		rows = append(rows, g.matrixRow(linkOf))
+		inOrder = append(inOrder, g.results...)
+		p.Scenarios = append(p.Scenarios, indexScenario{
+			Title: g.title(), Claim: g.claim, Anchor: anchor(g.title()), Seeds: g.seedCells(linkOf), Table: g.table(),
+		})
+	}
+	grids, unreviewed := gridsOf(inOrder, linkOf)
+	var failures Failures
+	for _, r := range unreviewed {
+		failures.Add(r)
+	}
+	p.Headline, p.Mood = count.headline()
+	p.Grids = grids
+	p.Failures = showFailures(failures.List(), linkOf)
+	p.Matrix = newMatrix(rows)
+	p.Notes = notesOnAll(inOrder, omitted)
+	if len(results) == 1 {
+		p.Report = linkOf(results[0])
 	}
 	return p, nil
-}
-
-// worstHarm describes the worst harm of the group's runs.
-func (g group) worstHarm() string {
-	text := "not measured"
-	var worst *account.Harm
-	for _, r := range g.results {
-		switch a := r.withFigures().Figures.Account; {
-		case a == nil:
-		case len(a.Harms) > 0 && (worst == nil || account.WorstFirst(a.Harms[0], *worst) < 0):
-			worst = &a.Harms[0]
-			text = fmt.Sprintf("Seed %s. %s", r.Seed(), opening.Harm(*worst))
-		case worst == nil:
-			text = "none"
-		}
-	}
-	return text
 }
 
 // relative returns a slash-separated relative path between two paths, each absolute or relative.
@@ -172,21 +121,6 @@ func relative(from, to string) (string, error) {
 	}
 	way, err := filepath.Rel(from, to)
 	return filepath.ToSlash(way), err
-}
-
-func indexCellOf(r Result, property verdict.Property, link string) indexCell {
-	v, ok := r.verdict(property)
-	if !ok {
-		return indexCell{Mood: "quiet", Symbol: "–", Link: link, Title: "not checked"}
-	}
-	title := fmt.Sprintf("seed %s: %s %s", r.Seed(), v.Property, v.Outcome)
-	if v.Expected != "" {
-		title += fmt.Sprintf(", expected %s", v.Expected)
-	}
-	return indexCell{
-		Mood: mood(v), Symbol: symbol(v.Outcome), Link: link + "#verdict-" + string(property),
-		Title: title + ": " + v.Reason,
-	}
 }
 
 // anchor turns a title into the id of an element.

@@ -5,23 +5,10 @@ import (
 	"slices"
 
 	"muster/checker/measure"
-	"muster/model/words"
 	"muster/reports/brief"
 )
 
 // This file words the values that an operator has set and the registry has lost. No verdict need show them.
-
-// lostOverrideNotes describes the first lost override of each kind in a run, and counts the others.
-func (r Result) lostOverrideNotes() (notes []brief.Note) {
-	for _, ofKind := range r.lostOverridesByKind() {
-		note := brief.Note{Label: lostLabel(ofKind[0]), Text: ofKind[0].Text}
-		if more := len(ofKind) - 1; more > 0 {
-			note.Text += fmt.Sprintf("; figures.json has %d more", more)
-		}
-		notes = append(notes, note)
-	}
-	return notes
-}
 
 // lostOverridesByKind groups a run's lost overrides, in the order of the first of each kind.
 func (r Result) lostOverridesByKind() (kinds [][]measure.LostOverride) {
@@ -39,21 +26,25 @@ func (r Result) lostOverridesByKind() (kinds [][]measure.LostOverride) {
 // lostLabel names a kind of loss: "weight lost".
 func lostLabel(lost measure.LostOverride) string { return lost.Kind + " lost" }
 
-// lostOverrideLines returns a line for each kind of override that some runs have lost, with the first as an example.
-func lostOverrideLines(results []Result) (lines []string) {
-	var labels []string
-	examples, runs := map[string]string{}, map[string]int{}
+// lostOverrideNotes describes the first lost override of each kind in some runs, and counts the others.
+func lostOverrideNotes(results []Result) (all []brief.Note) {
+	runs := map[string]int{}
 	for _, r := range results {
-		for _, note := range r.lostOverrideNotes() {
+		for _, ofKind := range r.lostOverridesByKind() {
+			note := brief.Note{Label: lostLabel(ofKind[0]), Text: ofKind[0].Text}
+			if more := len(ofKind) - 1; more > 0 {
+				note.Text += fmt.Sprintf("; figures.json has %d more", more)
+			}
+			if len(results) > 1 {
+				note.Text = "in " + r.title() + ", " + note.Text
+			}
 			if runs[note.Label]++; runs[note.Label] == 1 {
-				labels = append(labels, note.Label)
-				examples[note.Label] = r.title() + ": " + note.Text
+				all = append(all, note)
 			}
 		}
 	}
-	for _, label := range labels {
-		lines = append(lines, fmt.Sprintf("%s in %d of %s, as in %s", label, runs[label],
-			words.Counted(len(results), "run"), examples[label]))
+	for i := range all {
+		all[i].Label += inRuns(runs[all[i].Label], len(results))
 	}
-	return lines
+	return all
 }

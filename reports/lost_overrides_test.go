@@ -17,7 +17,7 @@ func TestALostOverrideIsInEverySummary(t *testing.T) {
 	lost[0].Figures.LostOverrides = []measure.LostOverride{{Kind: "offline state", Text: text}}
 	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-	table, answer := whatIf(t, kept, lost)
+	table, answer := variedScreen(t, kept, lost)
 	assert.Regexp(t, `(?m)^120s .* offline state lost$`, table)
 	assert.NotRegexp(t, `(?m)^60s .* lost`, table)
 	assert.Contains(t, oneLine(table), text)

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -17,29 +18,41 @@ import (
 	"muster/reports/brief"
 )
 
-// maxSummaryItems limits the rows of a summary for CI, and its notes, so that it fits on two screens.
+// maxSummaryItems limits the rows of a summary for CI, and its notes.
 const maxSummaryItems = 20
 
-// summary returns the beginning of a summary for CI: a heading, a table and notes. Both are sorted, the worst first.
-// It says how many rows and notes it leaves out. rowNoun says what a row is.
-func summary(heading, header string, rows []string, rowNoun string, notes []string) string {
-	leftOut := func(n int, noun string) string {
-		if n <= maxSummaryItems {
-			return ""
-		}
-		return fmt.Sprintf("**Left out: %s.** %s has all.\n\n", words.Counted(n-maxSummaryItems, "more "+noun),
-			codeSpan(IndexFile))
+// firstItems returns the first lines of a sorted table or list below a header, and says how many it leaves out. noun
+// says what a line is.
+func firstItems(header string, lines []string, noun string) (text string) {
+	if len(lines) > 0 {
+		text = header + strings.Join(lines[:min(len(lines), maxSummaryItems)], "") + "\n"
 	}
-	top := "## " + heading + "\n\n"
-	if len(rows) > 0 {
-		top += header + strings.Join(rows[:min(len(rows), maxSummaryItems)], "") + "\n" + leftOut(len(rows), rowNoun)
+	if more := len(lines) - maxSummaryItems; more > 0 {
+		text += fmt.Sprintf("**Left out: %s.** %s has all.\n\n", words.Counted(more, "more "+noun), codeSpan(IndexFile))
 	}
-	return top + markdownList(notes[:min(len(notes), maxSummaryItems)]) + leftOut(len(notes), "note")
+	return text
 }
 
-// WriteMarkdown writes the summary of runs for a CI job. It has a row with the result and the replay command of each
-// run that needs attention, failures first, and then what the runs left out. A few scenarios also get rows for the
-// runs that passed, and their tables of paths and sides. Of many, it names those that passed.
+// markdown returns the deciding notes as a list, and the details in a fold.
+func (n notes) markdown() string {
+	list := func(some []brief.Note) string {
+		var lines []string
+		for _, note := range some {
+			lines = append(lines, "- "+cell(note.String())+"\n")
+		}
+		return firstItems("", lines, "note")
+	}
+	if len(n.Details) == 0 {
+		return list(n.Deciding)
+	}
+	return fmt.Sprintf("%s<details><summary>%s</summary>\n\n%s</details>\n\n", list(n.Deciding),
+		words.Counted(len(n.Details), "more note"), list(n.Details))
+}
+
+// WriteMarkdown writes the summary of runs for a CI job. Its first line is the result. It has a row with the replay
+// command for the runs that need attention, failures first. The runs of a scenario that ended in the same way share a
+// row. A few scenarios also get rows for the runs that passed, and their tables of paths and sides. Of many, it names
+// those that passed.
 //
 // linked is the URL of the folder out. If it is empty, rows name their pages instead of linking to them.
 func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
@@ -47,77 +60,110 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	if err != nil {
 		return err
 	}
-	var failed, doubtful, good []string
+	pages := map[run.Folder]string{}
+	for _, r := range results {
+		if pages[r.Folder], err = relative(out, r.Folder.Path(run.ReportFile)); err != nil {
+			return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)
+		}
+	}
+	linkOf := func(r Result) string {
+		if linked == "" {
+			return ""
+		}
+		return strings.TrimSuffix(linked, "/") + "/" + (&url.URL{Path: pages[r.Folder]}).EscapedPath()
+	}
+	grids, unreviewed := gridsOf(results, linkOf)
+	all, tables := groups(unreviewed), ""
+	common, isFew := takeCommonNodes(all), len(all) <= maxDescribedRuns
+	rows := map[string][]string{}   // by their sign
 	passed := map[string][]string{} // by the violations that they accept
 	for _, gap := range count.Gaps {
-		doubtful = append(doubtful, markdown.Row("⚠️", cell(gap.What), cell("not tested: "+gap.Why), ""))
+		rows[signDoubtful] = append(rows[signDoubtful],
+			markdown.Row(signDoubtful, cell(gap.What), cell("not tested: "+gap.Why), ""))
 	}
-	addressOf := func(page string) string {
-		return strings.TrimSuffix(linked, "/") + "/" + (&url.URL{Path: page}).EscapedPath()
-	}
-	reviewed, others := newReview(results, func(r Result) string {
-		if page, err := relative(out, r.Folder.Path(run.ReportFile)); err == nil && linked != "" {
-			return addressOf(page)
-		}
-		return ""
-	})
-	all, end := groups(others), ""
-	common := takeCommonNodes(all)
 	for _, g := range all {
-		notable := len(failed) + len(doubtful)
-		for _, r := range g.results {
-			page, err := relative(out, r.Folder.Path(run.ReportFile))
-			if err != nil {
-				return fmt.Errorf("the summary in %s cannot link to the page of %s: %w", out, r.Folder, err)
-			}
-			name := fmt.Sprintf("%s, seed %s", cell(g.title()), r.Seed())
+		hasPassed := true
+		for _, same := range g.byEnding() {
+			r := same[0]
+			sign, happened := r.summaryRow()
+			name := cell(g.title() + ", " + seedsOf(same))
 			if linked != "" {
-				name = text.MarkdownLink(name, addressOf(page))
+				name = text.MarkdownLink(name, linkOf(r))
 			} else {
-				name += "<br>" + codeCell(page)
+				name += "<br>" + codeCell(pages[r.Folder])
 			}
-			row := func(sign string, happened ...string) string {
-				return markdown.Row(sign, name, cells(happened), codeCell(portable(r.Run.Replay)))
-			}
-			switch happened := r.unexpectedTexts(); {
-			case r.failed():
-				failed = append(failed, row("❌", happened...))
-			case len(happened) > 0:
-				doubtful = append(doubtful, row("⚠️", happened...))
-			case r.Unchecked():
-				doubtful = append(doubtful, row("⚠️", exit.NothingChecked))
-			case !r.IsApplicable():
-				doubtful = append(doubtful, row("➖", verdict.NotApplicable+": "+r.WhyNotApplicable()))
-			case len(all) <= maxDescribedRuns:
-				good = append(good, row("✅", strings.TrimSpace(r.holding()+" "+acceptedViolations(r))))
+			hasPassed = hasPassed && sign == signPassed
+			if sign != signPassed || isFew {
+				rows[sign] = append(rows[sign],
+					markdown.Row(sign, name, cells(happened), codeCell(portable(r.Run.Replay))))
 			}
 		}
-		if len(all) <= maxDescribedRuns {
+		if isFew {
 			if table := g.table().Markdown(cell); table != "" {
-				end += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), table)
+				tables += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), table)
 			}
-		} else if notable == len(failed)+len(doubtful) {
+		} else if hasPassed {
 			accepted := acceptedViolations(g.results...)
 			passed[accepted] = append(passed[accepted], cell(g.title()))
 		}
 	}
-	for _, accepted := range slices.Sorted(maps.Keys(passed)) {
-		end += strings.TrimSpace("✅ Passed: "+strings.Join(passed[accepted], ", ")+". "+cell(accepted)) + "\n\n"
-	}
-	var notes []string
-	for _, note := range caveats(results...) {
-		notes = append(notes, note.String())
-	}
-	notes = slices.Concat(notes, lostOverrideLines(results), phaseNotes(results), knownOf(results...).Lines(),
-		omitted.lines())
 	headline, _ := count.headline()
-	top := summary("muster: "+headline+cell(common), markdown.Header("", "run", "what happened", "replay"),
-		slices.Concat(failed, doubtful, good), "run", notes)
-	if reviewed != nil {
-		top = reviewed.markdown() + top + cell(strings.Join(strings.Fields(imitationLines(results)), " ")) + "\n\n"
+	report := "## muster: " + cell(headline+common) + "\n\n" +
+		firstItems(markdown.Header("", "run", "what happened", "replay"),
+			slices.Concat(rows[signFailed], rows[signDoubtful], rows[signInapplicable], rows[signPassed]), "row")
+	for _, g := range grids {
+		report += g.markdown()
 	}
-	_, err = io.WriteString(w, bounded(top+end, codeSpan(IndexFile)+" lists all runs."))
+	for _, accepted := range slices.Sorted(maps.Keys(passed)) {
+		report += strings.TrimSpace("✅ Passed: "+strings.Join(passed[accepted], ", ")+". "+cell(accepted)) + "\n\n"
+	}
+	report += tables + notesOnAll(results, omitted).markdown()
+	_, err = io.WriteString(w, bounded(report, codeSpan(IndexFile)+" lists all runs."))
 	return err
+}
+
+// The signs that begin the rows of a summary.
+const signFailed, signDoubtful, signInapplicable, signPassed = "❌", "⚠️", "➖", "✅"
+
+// summaryRow returns the sign of a run's row, and the lines that say what happened.
+func (r Result) summaryRow() (sign string, happened []string) {
+	switch happened = r.unexpectedTexts(); {
+	case r.failed():
+		return signFailed, happened
+	case !r.IsApplicable():
+		return signInapplicable, []string{verdict.NotApplicable + ": " + r.WhyNotApplicable()}
+	case len(happened) > 0:
+		return signDoubtful, happened
+	case r.Unchecked():
+		return signDoubtful, []string{exit.NothingChecked}
+	}
+	return signPassed, []string{sentences(r.holding(), acceptedViolations(r))}
+}
+
+// byEnding joins the group's runs that have failed in the same ways, or of which a summary says the same.
+func (g group) byEnding() (all [][]Result) {
+	places := map[string]int{}
+	for _, r := range g.results {
+		key := cmp.Or(r.failureKinds(), fmt.Sprint(r.summaryRow()))
+		if _, isSeen := places[key]; !isSeen {
+			places[key] = len(all)
+			all = append(all, nil)
+		}
+		all[places[key]] = append(all[places[key]], r)
+	}
+	return all
+}
+
+// seedsOf names the seeds of some runs: "seed 7", or "seeds 1-8".
+func seedsOf(results []Result) string {
+	if len(results) == 1 {
+		return "seed " + results[0].Seed()
+	}
+	var seeds []uint64
+	for _, r := range results {
+		seeds = append(seeds, r.Run.Seed)
+	}
+	return "seeds " + seedList(seeds)
 }
 
 // takeCommonNodes removes the nodes from the titles of many groups that all have the same, and returns them.

@@ -56,7 +56,9 @@ func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
 	require.NoError(t, err)
 	const runs = 5000
 	for len(results) < runs {
-		results = append(results, results[0])
+		other := results[1]
+		other.Run.Scenario = fmt.Sprint("other-", len(results))
+		results = append(results, other)
 	}
 	var text strings.Builder
 	require.NoError(t, WriteMarkdown(&text, results, out, ""))
@@ -64,15 +66,15 @@ func TestMarkdownOfManyRunsWithHostileText(t *testing.T) {
 	first := regexp.MustCompile(`\| [❌✅] .*`).FindString(text.String())
 	require.Contains(t, first, `panic in (\*Raft): !\[\](http\://a.test) xxx`)
 	require.Contains(t, first, "| `` muster simulate 'a`b\\|<c>.json' `` |")
-	shown := strings.Count(text.String(), "| ✅ |") + 1
-	require.Contains(t, text.String(), fmt.Sprintf("|\n\n**Left out: %d more runs.**", runs-shown))
+	shown := strings.Count(text.String(), "| ❌ |")
+	require.Contains(t, text.String(), fmt.Sprintf("|\n\n**Left out: %d more rows.**", runs-1-shown))
 }
 
-func TestTheSummaryOfACatalogFitsOnTwoScreens(t *testing.T) {
+func TestTheSummaryOfACatalogCountsWhatItLeavesOut(t *testing.T) {
 	out := t.TempDir()
 	written, err := ReadResults(writeFolders(t, out, asExpected(7), newFixture(12)))
 	require.NoError(t, err)
-	for failing, leftOut := range map[int]string{0: "", 1: "", 50: "**Left out: 30 more runs.**"} {
+	for failing, leftOut := range map[int]string{0: "", 1: "", 50: "**Left out: 30 more rows.**"} {
 		var results []Result
 		for i := range 90 {
 			r := written[0]
@@ -86,7 +88,6 @@ func TestTheSummaryOfACatalogFitsOnTwoScreens(t *testing.T) {
 		var text strings.Builder
 		require.NoError(t, WriteMarkdown(&text, results, out, ""))
 		lines := strings.Split(text.String(), "\n")
-		require.LessOrEqual(t, len(lines), 60)
 		require.Equal(t, failing > 0, strings.HasPrefix(lines[4], "| ❌ | "), "failures come first")
 		require.Contains(t, text.String(), leftOut)
 		require.Regexp(t, `\*\*Left out: \d+ more notes\.\*\*`, text.String())
@@ -117,4 +118,12 @@ func TestTheSummaryNamesAnExpectedViolation(t *testing.T) {
 		other.Verdicts = lossy.Verdicts[1:]
 		results = append(results, other)
 	}
+}
+
+func TestRunsThatRepeatEachOtherShareARow(t *testing.T) {
+	results := runsWith("", 1, 2, 3, 70, 80, 4, 5, 6)
+	var text strings.Builder
+	require.NoError(t, WriteMarkdown(&text, results, "out", ""))
+	require.Equal(t, []string{"| ❌ | lost, seeds 4, 5<", "| ✅ | lost, seeds 1-3, 6-8<"},
+		regexp.MustCompile(`(?m)^\| [❌✅] [^<]*<`).FindAllString(text.String(), -1))
 }

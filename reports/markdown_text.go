@@ -39,3 +39,14 @@ func bounded(report, rest string) string {
 	return fmt.Sprintf("%s\n**%s left out**, to fit a job summary. %s\n\n", kept,
 		words.Plural(omitted, "more line is", "more lines are"), rest)
 }
+
+// markdownList returns lines as a list that an empty line follows, or "" if there are none.
+func markdownList(lines []string) (text string) {
+	for _, line := range lines {
+		text += "- " + cell(line) + "\n"
+	}
+	if text != "" {
+		text += "\n"
+	}
+	return text
+}

@@ -87,7 +87,7 @@ func severity(mood string) int { return slices.Index([]string{"good", "quiet", "
 
 // newMatrixRow returns a row without verdicts.
 func newMatrixRow(title string, count runCount) matrixRow {
-	row := matrixRow{Link: "#" + anchor(title), Runs: fmt.Sprintf("%d of %d", count.failed, count.Runs)}
+	row := matrixRow{Runs: fmt.Sprintf("%d of %d", count.failed, count.Runs)}
 	row.Scenario, row.Variant, _ = strings.Cut(title, " ")
 	_, row.Mood = count.headline()
 	return row
@@ -130,37 +130,42 @@ func newMatrix(rows []matrixRow) (m matrix) {
 // maxSeeds is how many single runs a row links to.
 const maxSeeds = 5
 
-// matrixRow returns the group's row. runs has an entry for each result.
-func (g group) matrixRow(runs []indexRun) matrixRow {
+// matrixRow returns the group's row. linkOf returns the address of a run's page.
+func (g group) matrixRow(linkOf func(Result) string) matrixRow {
 	row := newMatrixRow(g.title(), countRuns(g.results))
-	for i, r := range g.results {
+	row.Link = "#" + anchor(g.title())
+	for _, r := range g.results {
 		for _, v := range r.Verdicts {
-			entryOf(&row.tallies, v.Property).add(v, 1, runs[i].Link)
+			entryOf(&row.tallies, v.Property).add(v, 1, linkOf(r))
 		}
-		title, mood := headline(r)
-		if _, counted := countRuns(g.results[i : i+1]).headline(); counted == "good" {
-			mood = counted // an expected violation is no failure
-		}
-		row.Seeds = append(row.Seeds, indexCell{Mood: mood, Symbol: r.Seed(), Link: runs[i].Link, Title: title})
 	}
-	slices.SortStableFunc(row.Seeds, func(a, b indexCell) int { return severity(b.Mood) - severity(a.Mood) })
-	if len(row.Seeds) > maxSeeds {
+	if row.Seeds = g.seedCells(linkOf); len(row.Seeds) > maxSeeds {
 		row.Seeds = append(row.Seeds[:maxSeeds-1], indexCell{Symbol: "…", Link: row.Link, Title: "all seeds"})
-	}
-	if len(runs) == 1 {
-		row.Link = runs[0].Link
 	}
 	return row
 }
 
-// matrixRow returns the row of a sweep's scenario. It has no seeds, because most runs keep no folder.
+// seedCells returns a link to each of the group's runs, the worst first.
+func (g group) seedCells(linkOf func(Result) string) (seeds []indexCell) {
+	for _, r := range g.results {
+		title, mood := headline(r)
+		if _, counted := countRuns([]Result{r}).headline(); counted == "good" {
+			mood = counted // an expected violation is no failure
+		}
+		seeds = append(seeds, indexCell{Mood: mood, Symbol: r.Seed(), Link: linkOf(r), Title: title})
+	}
+	slices.SortStableFunc(seeds, func(a, b indexCell) int { return severity(b.Mood) - severity(a.Mood) })
+	return seeds
+}
+
+// matrixRow returns the row of a sweep's scenario. It has no links, because most runs keep no folder.
 func (s *sweptScenario) matrixRow() matrixRow {
 	row := newMatrixRow(s.title, s.runCount)
 	for property, v := range s.verdicts {
 		for outcome, n := range map[verdict.Outcome]int{
 			verdict.Holds: v.Holds, verdict.Violated: v.Violated, verdict.Undecided: v.Undecided,
 		} {
-			entryOf(&row.tallies, property).add(verdict.Verdict{Outcome: outcome, Expected: v.Expected}, n, row.Link)
+			entryOf(&row.tallies, property).add(verdict.Verdict{Outcome: outcome, Expected: v.Expected}, n, "")
 		}
 	}
 	return row

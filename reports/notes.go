@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/checker/account"
+	"muster/checker/exit"
 	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -16,21 +17,113 @@ import (
 	"muster/reports/opening"
 )
 
-// This file has the notes without which a result would look better than it is.
+// notes has the sentences that follow a result.
+type notes struct {
+	// Deciding say that something which the user asked for was not tested, or that a pass is weaker than it looks.
+	Deciding []brief.Note
+	// Details change no decision. Only -v and the folds of pages and summaries have them.
+	Details []brief.Note
+}
 
-// caveats says what some runs have assumed, have not checked, have allowed, and have not observed.
+// decide adds deciding notes, unless they are empty.
+func (n *notes) decide(some ...brief.Note) {
+	n.Deciding = append(n.Deciding, slices.DeleteFunc(some, isEmptyNote)...)
+}
+
+// mention adds deciding notes that have no label.
+func (n *notes) mention(texts ...string) {
+	for _, text := range texts {
+		n.decide(brief.Note{Text: text})
+	}
+}
+
+func isEmptyNote(n brief.Note) bool { return n.Text == "" }
+
+// maxTolerances limits the tolerances that a deciding note describes.
+const maxTolerances = 3
+
+// notesOn returns the notes on some runs, and on what they have left out.
+func notesOn(results []Result, omitted omissions) (n notes) {
+	// A run that has failed has no pass to weaken.
+	unrefuted := slices.Clone(results)
+	for i, r := range results {
+		if r.ExitCode() == exit.Unexpected {
+			unrefuted[i] = Result{}
+		}
+	}
+	n.Deciding = append(caveats(unrefuted...), partlyChecked(unrefuted)...)
+	n.Details = slices.DeleteFunc(append(caveats(results...), partlyChecked(results)...), func(one brief.Note) bool {
+		return slices.Contains(n.Deciding, one)
+	})
+	if all := excuses(results); len(all) > maxTolerances {
+		n.Details = append(n.Details, brief.Note{Label: "also allowed", Text: strings.Join(all[maxTolerances:], "; ")})
+	}
+	n.decide(brief.Note{Label: "assumed", Text: ofFirstAffected(results, "faults were assumed", Result.assumed)})
+	n.decide(lostOverrideNotes(results)...)
+	omitted.each(func(key omissionKey, names, runs string) {
+		note := brief.Note{Label: key.label() + runs, Text: names, Why: key.why}
+		if key.isDetail {
+			n.Details = append(n.Details, note)
+		} else {
+			n.decide(note)
+		}
+	})
+	n.decide(untestedCalls(results)...)
+	n.decide(imitationNotes(results)...)
+	return n
+}
+
+// notesOnAll is like notesOn for a view of many runs. It adds what the screen of a single run says in other places.
+func notesOnAll(results []Result, omitted omissions) notes {
+	n := notesOn(results, omitted)
+	n.mention(phaseNote(results))
+	n.mention(knownOf(results...).Lines()...)
+	n.mention(ofFirstAffected(results, "the load fell short of its rate", func(r Result) string {
+		if r.Figures.MissedRate == nil {
+			return ""
+		}
+		return r.Figures.MissedRate.String()
+	}))
+	if slices.ContainsFunc(results, func(r Result) bool { return r.unpromised() > 0 && !r.failed() }) {
+		n.mention("some checks do not apply here; -v and the reports name them")
+	}
+	return n
+}
+
+// caveats says what some runs have not checked, have allowed, and have not observed.
 func caveats(results ...Result) []brief.Note {
+	excused := excuses(results)
+	if more := len(excused) - maxTolerances; more > 0 {
+		excused = append(excused[:maxTolerances], "and "+words.Plural(more, "more weakness", "more weaknesses"))
+	}
 	inPlan := func(e verdict.Exemption) int { return e.Count - e.OutsidePlan }
 	outsidePlan := func(e verdict.Exemption) int { return e.OutsidePlan }
-	notes := []brief.Note{
-		{Label: "assumed", Text: ofFirstAffected(results, "faults were assumed", Result.assumed)},
+	return slices.DeleteFunc([]brief.Note{
 		{Label: string(run.NotChecked), Text: ofFirstAffected(results, "calls failed", Result.unjudged)},
-		{Label: verdict.Allowed, Text: excuses(results)},
+		{Label: verdict.Allowed, Text: strings.Join(excused, "; ")},
 		{Label: verdict.Allowed, Text: excusedRequests(results, "in the plan", inPlan)},
 		{Label: verdict.Allowed, Text: excusedRequests(results, "before and after the plan", outsidePlan)},
 		{Label: "not observed", Text: ofFirstAffected(results, "lists were unseen", Result.unobserved)},
+	}, isEmptyNote)
+}
+
+// texts returns each note as a sentence.
+func texts(some []brief.Note) (all []string) {
+	for _, n := range some {
+		all = append(all, n.String())
 	}
-	return slices.DeleteFunc(notes, func(n brief.Note) bool { return n.Text == "" })
+	return all
+}
+
+// text returns the deciding notes for a terminal.
+func (n notes) text() string { return listText(texts(n.Deciding)) }
+
+// listText returns a list for a terminal.
+func listText(items []string) (text string) {
+	for _, item := range items {
+		text += strings.Join(words.Hanging("- ", item, words.Width), "\n") + "\n"
+	}
+	return text
 }
 
 // ofFirstAffected returns the first text that describe has for some runs. Of several runs, it also counts those with
@@ -58,7 +151,7 @@ func (r Result) assumed() string {
 	if len(named) > maxNamed {
 		named = append(slices.Clone(named[:maxNamed]), words.Counted(len(named)-maxNamed, "other fault"))
 	}
-	reason := "your commands succeeded, but muster cannot see their effect, so the scenario's claim is not tested"
+	reason := "your commands succeeded, but muster cannot see their effect, so the run may have tested nothing"
 	if r.Run.Ending().Kind == run.Unfinished {
 		reason = "the run has not recorded the effect"
 	}
@@ -78,9 +171,9 @@ func (r Result) unjudged() string {
 	v, isJudged := r.verdict(verdict.Available)
 	switch a := r.Figures.Account; {
 	case v.Unjudged != "":
-		return v.Unjudged + " (not promised under this fault)"
+		return v.Unjudged + " (the system promises nothing under this fault)"
 	case !isJudged && a != nil && a.Unjudged != nil:
-		return a.Unjudged.String() + " (no check covers that)"
+		return a.Unjudged.String() + " (this run does not check whether calls succeed)"
 	}
 	return ""
 }
@@ -98,8 +191,8 @@ func (r Result) unobserved() string {
 	return text
 }
 
-// excuses names the tolerances that have excused something in some runs, each with its longest case.
-func excuses(results []Result) string {
+// excuses describes the tolerances that have excused something in some runs, the longest case first.
+func excuses(results []Result) (clauses []string) {
 	type use struct {
 		runs, cases int
 		longest     time.Duration
@@ -122,8 +215,10 @@ func excuses(results []Result) string {
 			uses[name] = u
 		}
 	}
-	var texts []string
-	for _, name := range facts.SortedKeys(uses, cmp.Compare[verdict.Tolerance]) {
+	names := facts.SortedKeys(uses, func(a, b verdict.Tolerance) int {
+		return cmp.Or(cmp.Compare(uses[b].longest, uses[a].longest), cmp.Compare(a, b))
+	})
+	for _, name := range names {
 		u := uses[name]
 		details := words.Counted(u.cases, "case") // the harms of a single run have the times
 		if len(results) > 1 {
@@ -132,9 +227,9 @@ func excuses(results []Result) string {
 				details += ", up to " + opening.Length(u.longest)
 			}
 		}
-		texts = append(texts, fmt.Sprintf("%s (%s)", name, details))
+		clauses = append(clauses, describeTolerance(name, details))
 	}
-	return strings.Join(texts, ", ")
+	return clauses
 }
 
 // excusedRequests names what has excused failed requests to consumers in a part of some runs, or returns "". count

@@ -27,20 +27,24 @@ func readOmitted(folder run.Folder, verdicts []verdict.Verdict) ([]run.Omission,
 	if late := slices.DeleteFunc(plan.Injections, func(s run.Injection) bool { return s.Late == 0 }); len(late) > 0 {
 		latest := slices.MaxFunc(late, func(a, b run.Injection) int { return cmp.Compare(a.Late, b.Late) })
 		omitted = append(omitted, run.Omission{
-			Kind: run.Changed, Why: "they waited for earlier steps",
+			Kind: run.Changed, Why: "they waited for earlier steps", OfDefault: true,
 			What: "the time of " + words.Counted(len(late), "step") + " by up to " + words.Tenths(latest.Late),
 		})
 	}
 	return withRelevantTimers(omitted, verdicts), err
 }
 
-// withRelevantTimers puts the timers that may explain an incident of a run on its first screen. It removes the others
-// that the run has outlasted.
+// withRelevantTimers puts the timers that may explain an incident of a run on its first screen, unless a missed
+// objective names its timer already. It removes the others that the run has outlasted.
 func withRelevantTimers(omitted []run.Omission, verdicts []verdict.Verdict) (kept []run.Omission) {
+	isNamed := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool {
+		isMissed := v.Objective != nil && v.Outcome == verdict.Violated
+		return isMissed && v.Objective.Measured != nil && v.Objective.Measured.Timer != nil
+	})
 	for _, o := range omitted {
 		switch {
 		case o.IsTimer() && slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return mayExplain(o, v) }):
-			o.OfDefault = false
+			o.OfDefault = isNamed && o.Kind == run.Outlasted
 		case o.Kind == run.Outlasted:
 			continue
 		}
@@ -66,10 +70,12 @@ func mayExplain(timer run.Omission, v verdict.Verdict) bool {
 	})
 }
 
-// notableChanges returns an omission for each of muster's changes that a user must know of.
-func notableChanges(changes []run.Change) (omitted []run.Omission) {
+// notableChanges returns an omission for each of muster's changes that a user must know of. They decide whether
+// objectives are met, and are details in a run without any.
+func notableChanges(changes []run.Change, hasObjectives bool) (omitted []run.Omission) {
 	for _, change := range changes {
-		o := run.Omission{Kind: run.Changed, What: change.Name + "=" + change.Value, Why: change.Why, OfDefault: true}
+		o := run.Omission{Kind: run.Changed, What: change.Name + "=" + change.Value, Why: change.Why}
+		o.OfDefault = !hasObjectives
 		if change.Default != "" {
 			o.What += " instead of " + change.Default
 		}
@@ -92,6 +98,24 @@ type omissions struct {
 type omissionKey struct {
 	kind run.OmissionKind
 	why  string
+	// isDetail is set if the user never asked for what was left out.
+	isDetail bool
+}
+
+// label returns the words that begin the key's line. The kinds are stored, so they cannot be reworded.
+func (k omissionKey) label() string {
+	if k.kind == run.MayCome {
+		return "may happen after the run"
+	}
+	return string(k.kind)
+}
+
+// inRuns returns " in 2 of 5 runs" if only some runs are affected, and otherwise "".
+func inRuns(affected, all int) string {
+	if affected == 0 || affected == all {
+		return ""
+	}
+	return fmt.Sprintf(" in %d of %d runs", affected, all)
 }
 
 type omissionGroup struct {
@@ -108,24 +132,13 @@ func omissionsOf(results ...Result) (o omissions) {
 	return o
 }
 
-// requestedOmissions is like omissionsOf, but only for what the user has asked for. The settings that muster has
-// changed decide whether objectives are met, so they count in a run that has some.
-func requestedOmissions(results ...Result) (o omissions) {
-	for _, r := range results {
-		requested, _ := r.splitOmissions()
-		o.addRun(requested)
-	}
-	return o
-}
-
-// splitOmissions returns the omissions of requestedOmissions, and the others.
+// splitOmissions returns the omissions that concern what the user has asked for, and the others.
 func (r Result) splitOmissions() (requested, others []run.Omission) {
-	_, objectives := splitObjectives(r.Verdicts)
 	for _, one := range r.Omitted {
-		if decides := one.Kind == run.Changed && len(objectives) > 0; decides || !one.OfDefault {
-			requested = append(requested, one)
-		} else {
+		if one.OfDefault {
 			others = append(others, one)
+		} else {
+			requested = append(requested, one)
 		}
 	}
 	return requested, others
@@ -168,7 +181,7 @@ func (o *omissions) addRun(omitted []run.Omission) {
 func (o *omissions) add(omitted []run.Omission) map[*omissionGroup]bool {
 	touched := map[*omissionGroup]bool{}
 	for _, one := range omitted {
-		group := entryOf(&o.groups, omissionKey{one.Kind, one.Why})
+		group := entryOf(&o.groups, omissionKey{one.Kind, one.Why, one.OfDefault})
 		if at, found := slices.BinarySearch(group.names, one.What); !found {
 			group.names = slices.Insert(group.names, at, one.What)
 		}
@@ -183,30 +196,28 @@ var omissionOrder = []run.OmissionKind{
 	run.Applied, run.Replaced, run.Changed, run.NotApplied,
 }
 
-// each calls do for each line. runs is " in 2 of 5 runs" if only some runs are affected, and otherwise "".
+// each calls do for each line. runs is from inRuns.
 func (o omissions) each(do func(key omissionKey, names, runs string)) {
 	for _, key := range slices.SortedFunc(maps.Keys(o.groups), func(a, b omissionKey) int {
 		return cmp.Or(slices.Index(omissionOrder, a.kind)-slices.Index(omissionOrder, b.kind),
-			cmp.Compare(a.why, b.why), cmp.Compare(a.kind, b.kind))
+			cmp.Compare(a.why, b.why), cmp.Compare(a.kind, b.kind),
+			slices.Compare(o.groups[a].names, o.groups[b].names), cmp.Compare(o.groups[a].runs, o.groups[b].runs))
 	}) {
-		group, runs := o.groups[key], ""
-		if group.runs > 0 && group.runs < o.runs {
-			runs = fmt.Sprintf(" in %d of %d runs", group.runs, o.runs)
-		}
+		group := o.groups[key]
 		names := strings.Split(strings.Join(group.names, ", "), ", ") // one omission may name several properties
 		for i, name := range names {
 			if key.kind == run.NotChecked {
 				names[i] = verdict.Property(name).Described()
 			}
 		}
-		do(key, strings.Join(names, ", "), runs)
+		do(key, strings.Join(names, ", "), inRuns(group.runs, o.runs))
 	}
 }
 
 // lines returns lines such as "not injected in 2 of 5 runs: crash, wipe (the reason)".
 func (o omissions) lines() (lines []string) {
 	o.each(func(key omissionKey, names, runs string) {
-		lines = append(lines, fmt.Sprintf("%s%s: %s (%s)", key.kind, runs, names, key.why))
+		lines = append(lines, fmt.Sprintf("%s%s: %s (%s)", key.label(), runs, names, key.why))
 	})
 	return lines
 }
@@ -238,15 +249,4 @@ func OmissionLines(omitted []run.Omission) []string {
 	var o omissions
 	o.add(omitted)
 	return o.lines()
-}
-
-// markdownList returns lines as a list that an empty line follows, or "" if there are none.
-func markdownList(lines []string) (text string) {
-	for _, line := range lines {
-		text += "- " + cell(line) + "\n"
-	}
-	if text != "" {
-		text += "\n"
-	}
-	return text
 }

@@ -94,7 +94,7 @@ func (r Result) firstScreen(colour bool) string {
 	b := r.wholeBrief(r.screenHarms())
 	rows := r.lastRows(b)
 	if _, command := r.onePhase(); command != "" {
-		rows = append([]brief.Row{{Label: fmt.Sprint("all ", run.Phases), Text: command}}, rows...)
+		rows = append([]brief.Row{{Label: "seeds", Text: command}}, rows...)
 	}
 	lines := b.Screen(r.title(), rows...)
 	if colour && slices.ContainsFunc(b.Items, brief.Item.Fails) {
@@ -106,7 +106,7 @@ func (r Result) firstScreen(colour bool) string {
 
 // wholeBrief returns what both the screen and the page of a single run say.
 func (r Result) wholeBrief(maxHarms int) brief.Brief {
-	b := r.brief()
+	b := r.briefWithNotes()
 	b.Table = r.table(maxHarms)
 	if len(b.Items) == 0 {
 		b.Holding = r.holding()

@@ -22,6 +22,9 @@ func untriedPhases(results []Result) int {
 	return run.Phases - len(tried)
 }
 
+// phasesMatter says why a result of too few seeds may be too good.
+const phasesMatter = "the figures depend on when the faults begin, so other seeds may be worse"
+
 // allPhasesFlag is the flag that tries all phases.
 var allPhasesFlag = fmt.Sprint("--seeds ", run.Phases)
 
@@ -32,9 +35,9 @@ func (r Result) onePhase() (note, command string) {
 	if phase == nil {
 		return "", ""
 	}
-	note = fmt.Sprintf("one seed tries 1 of %d timings of the faults against heartbeats and periodic tasks", run.Phases)
+	note = phasesMatter
 	if phase.Shift > 0 {
-		note += fmt.Sprintf(", here %s later than written", words.Bound(phase.Shift))
+		note += fmt.Sprintf("; this seed began them %s later than written", words.Bound(phase.Shift))
 	}
 	if r.Run.Replay == "" {
 		return note, ""
@@ -42,27 +45,12 @@ func (r Result) onePhase() (note, command string) {
 	return note, commandOf([]Result{r}) + " " + allPhasesFlag
 }
 
-// phaseNote says that the study's seeds have not had all phases, or returns "".
-func (s study) phaseNote() string {
-	untried := 0
-	for _, c := range s.combinations {
-		untried = max(untried, untriedPhases(c.results))
-	}
-	if untried == 0 {
+// phaseNote says that the seeds of some scenario have not had all phases, or returns "".
+func phaseNote(results []Result) string {
+	if !slices.ContainsFunc(groups(results), func(g group) bool { return untriedPhases(g.results) > 0 }) {
 		return ""
 	}
-	return fmt.Sprintf("the runs cover %d of %d timings of the faults against periodic tasks; for the worst, use %s",
-		run.Phases-untried, run.Phases, allPhasesFlag)
-}
-
-// phaseNotes returns the different phase notes of the results' studies.
-func phaseNotes(results []Result) (notes []string) {
-	for _, s := range studies(results) {
-		if note := s.phaseNote(); note != "" && !slices.Contains(notes, note) {
-			notes = append(notes, note)
-		}
-	}
-	return notes
+	return phasesMatter + "; use " + allPhasesFlag
 }
 
 // omits reports whether the run has an omission of a kind.

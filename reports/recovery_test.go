@@ -39,17 +39,7 @@ func TestNeverRecoveredIsWorseThanAnyTime(t *testing.T) {
 func TestWhatIfRanksNeverRecoveredLast(t *testing.T) {
 	stuck := runsWith("lease=5s", 61, 70, 80)
 	stuck[0].Verdicts[1].Objective.Measured.NeverRecovered = true
-	table, answer := whatIf(t, stuck, runsWith("lease=2m", 121, 125, 122))
+	table, answer := variedScreen(t, stuck, runsWith("lease=2m", 121, 125, 122))
 	require.Contains(t, table, "80.0 s / never recovered")
 	require.Contains(t, answer, "the closest is lease=2m")
-}
-
-func TestWhatIfPlotsNoTimeForNeverRecovered(t *testing.T) {
-	stuck := runsWith("lease=5s", 5000, 70, 80)
-	stuck[0].Verdicts[1].Objective.Measured.NeverRecovered = true
-	stuck[0].Figures.Impacts[0].NeverRecovered = true
-	picture, _ := studies(append(stuck, runsWith("lease=2m", 121, 125, 122)...))[0].picture("dead_listed")
-	require.Contains(t, picture.Caption, verdict.NeverRecovered)
-	require.Contains(t, string(picture.SVG), ">recovered<")
-	require.NotRegexp(t, `>\d000<|Inf|NaN`, string(picture.SVG))
 }

@@ -59,7 +59,8 @@ func ReadResult(folder run.Folder) (Result, error) {
 	if result.Omitted, err = readOmitted(folder, judged.Verdicts); err != nil {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
 	}
-	result.Omitted = append(result.Omitted, notableChanges(r.Changes)...)
+	_, objectives := splitObjectives(result.Verdicts)
+	result.Omitted = append(result.Omitted, notableChanges(r.Changes, len(objectives) > 0)...)
 	result.Tally, err = folder.ReadTally()
 	return result.asFamily(), err
 }

@@ -12,32 +12,9 @@ import (
 	"muster/model/words"
 )
 
-// review sets several scenarios against their objectives. The terminal, the summary for CI and the index all show it.
-type review struct {
-	Heading string
-	// Answer counts the scenarios that meet all their objectives.
-	Answer, Mood string
-	// Legend says what the clusters were, and what the signs mean.
-	Legend  string
-	Columns []studyColumn
-	// Rows has one for each scenario, followed by one for each of its zones.
-	Rows []reviewRow
-	// Findings has a paragraph on the objectives of each scenario. Checks has those on muster's own checks.
-	Findings, Checks []string
-}
-
-type reviewRow struct {
-	Name   string
-	IsZone bool
-	Cells  []studyCell
-}
-
-// checksHeading precedes review.Checks.
-const checksHeading = "Apart from your objectives"
-
 // newReview returns the review of the runs with objectives, and the other runs. It is nil unless several scenarios have
 // objectives. linkOf returns the address of a run's page, or "".
-func newReview(results []Result, linkOf func(Result) string) (_ *review, others []Result) {
+func newReview(results []Result, linkOf func(Result) string) (_ *grid, others []Result) {
 	var reviewed []Result
 	for _, r := range results {
 		if _, objectives := splitObjectives(r.Verdicts); len(objectives) > 0 && len(r.Run.Varied.Values) == 0 {
@@ -50,22 +27,23 @@ func newReview(results []Result, linkOf func(Result) string) (_ *review, others 
 	if len(all) < 2 {
 		return nil, results
 	}
-	v := &review{Heading: "Review of " + words.Counted(len(all), "scenario") + takeCommonTitle(all)}
+	v := &grid{Keys: []string{"scenario"}}
+	v.Heading = "Review of " + words.Counted(len(all), "scenario") + takeCommonTitle(all)
 	if len(reviewed) > len(all) {
 		v.Heading += fmt.Sprintf(": the worst values of %d runs", len(reviewed))
 	}
 	figures, limits := figuresWithLimits(reviewed)
 	for _, figure := range figures {
-		v.Columns = append(v.Columns, studyColumn{string(figure), limits[figure]})
+		v.Columns = append(v.Columns, gridColumn{string(figure), limits[figure]})
 	}
 	v.Legend = reviewLegend(reviewed)
 	outcomes := map[verdict.Outcome]int{}
 	for _, g := range all {
 		c := combination{results: g.results}
 		for _, zone := range append([]string{""}, run.Zones(g.results[0].Run.Machines)...) {
-			row := reviewRow{Name: cmp.Or(zone, g.title()), IsZone: zone != ""}
+			row := gridRow{Names: []string{cmp.Or(zone, g.title())}, IsZone: zone != ""}
 			for _, figure := range figures {
-				row.Cells = append(row.Cells, c.reviewCell(figure, zone, limits[figure] == "", linkOf))
+				row.Cells = append(row.Cells, gridCell{c.reviewCell(figure, zone, limits[figure] == "", linkOf)})
 			}
 			v.Rows = append(v.Rows, row)
 		}
@@ -73,7 +51,7 @@ func newReview(results []Result, linkOf func(Result) string) (_ *review, others 
 		outcomes[outcome]++
 		v.Findings = append(v.Findings, finding)
 		if checks := g.ownChecks(); checks != "" {
-			v.Checks = append(v.Checks, g.title()+": "+checks+".")
+			v.Checks = append(v.Checks, checks)
 		}
 	}
 	v.Answer = fmt.Sprintf("%d of %d scenarios meet all their objectives", outcomes[verdict.Holds], len(all))
@@ -129,7 +107,7 @@ func figuresWithLimits(results []Result) (figures []verdict.Property, limits map
 
 func limitText(o *verdict.Objective) string { return "limit " + verdict.FormatImpact(o.Limit, o.Unit) }
 
-// reviewLegend returns review.Legend.
+// reviewLegend says what the clusters were, and what the signs mean.
 func reviewLegend(results []Result) (legend string) {
 	var zones []string
 	for _, r := range results {
@@ -147,13 +125,13 @@ func reviewLegend(results []Result) (legend string) {
 // own objective, and is marked as missed if it exceeds the limit for the whole cluster.
 func (c combination) reviewCell(
 	figure verdict.Property, zone string, lacksLimit bool, linkOf func(Result) string,
-) studyCell {
+) gridLine {
 	whole := c.overSeeds(figure)
 	o := whole
 	if zone != "" {
 		o = c.overSeeds(figure.In(zone))
 	}
-	cell := studyCell{o.parts(false)[0], o.mood(), linkOf(o.worstRun)}
+	cell := gridLine{o.parts(false)[0], o.mood(), linkOf(o.worstRun)}
 	switch {
 	case o.objective != nil && (lacksLimit || zone != ""):
 		cell.Text += " (" + limitText(o.objective) + ")"

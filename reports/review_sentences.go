@@ -7,24 +7,25 @@ import (
 	"strings"
 
 	"muster/checker/account"
+	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model/words"
+	"muster/reports/brief"
 )
 
 // This file has the sentences of a review.
 
-// faults returns the sentences about the first faults of the group's first run.
+// faults returns the sentences about the first fault of the group's first run.
 func (g group) faults() (sentences []string) {
-	const maxSentences = 2
 	t := cmp.Or(g.results[0].Figures.Paths, &account.Table{})
 	all := slices.SortedStableFunc(slices.Values(slices.Concat(t.Faults, t.OtherFaults)), func(a, b account.Fault) int {
 		return cmp.Compare(a.At, b.At)
 	})
 	planned := slices.DeleteFunc(slices.Clone(all), func(f account.Fault) bool { return f.Kind == account.Silence })
-	for _, f := range planned[:min(len(planned), maxSentences)] {
-		sentences = append(sentences, strings.TrimSuffix(f.Sentence, "."))
+	if len(planned) > 0 {
+		sentences = append(sentences, strings.TrimSuffix(planned[0].Sentence, "."))
 	}
-	if more := len(planned) - maxSentences; more > 0 {
+	if more := len(planned) - 1; more > 0 {
 		sentences = append(sentences, words.Counted(more, "more fault")+" followed")
 	}
 	if len(all) > len(planned) {
@@ -73,8 +74,13 @@ func (g group) finding() (text string, outcome verdict.Outcome) {
 		outcome = verdict.Holds
 	}
 	sentences := slices.Concat(g.faults(), []string{text}, timersBehind(missed))
-	for _, v := range undecided {
-		sentences = append(sentences, fmt.Sprintf("%s is undecided: %s", v.Property, v.Reason))
+	with, reasons := facts.Grouped(undecided, func(v verdict.Verdict) string { return v.Reason }, strings.Compare)
+	for _, reason := range reasons {
+		var clauses []string
+		for _, v := range with[reason] {
+			clauses = append(clauses, string(v.Property)+" is undecided")
+		}
+		sentences = append(sentences, words.ListOf(clauses)+": "+reason)
 	}
 	return g.title() + ": " + strings.Join(sentences, ". ") + ".", outcome
 }
@@ -139,78 +145,24 @@ func timersBehind(missed []verdict.Verdict) (sentences []string) {
 	return sentences
 }
 
-// The sorts of unexpected verdicts on properties, the worst first.
-const (
-	violates = iota
-	exceedsDefaults
-	hasKnownFailures
-	isUndecided
-	holdsUnexpectedly
-)
-
-// checkSorts holds the words that precede the properties of each sort.
-var checkSorts = []string{
-	violates: "violates", exceedsDefaults: "exceeds only muster's default time limits for",
-	hasKnownFailures: "has the server's known failures in", isUndecided: "is undecided on",
-	holdsUnexpectedly: "unexpectedly keeps",
-}
-
-// ownChecks says what the group's runs showed besides their objectives, or returns "".
-func (g group) ownChecks() string {
-	var clauses []string
-	sorted := make([][]string, len(checkSorts))
-	for _, name := range g.properties() {
-		worst := len(checkSorts)
-		for _, r := range g.results {
-			if v, found := r.verdict(name); found && v.Objective == nil && (!v.AsExpected() || v.Known) {
-				worst = min(worst, checkSortOf(v))
-			}
-		}
-		if worst < len(checkSorts) {
-			sorted[worst] = append(sorted[worst], name.Described())
-		}
-	}
-	for at, names := range sorted {
-		if len(names) > 0 {
-			clauses = append(clauses, checkSorts[at]+" "+words.ListOf(names))
-		}
-	}
-	if at := slices.IndexFunc(g.results, Result.cutShort); at >= 0 {
-		clauses = append(clauses, "ended early: "+g.results[at].EndedEarly())
-	}
-	return strings.Join(clauses, "; ") + g.firstViolation()
-}
-
-// firstViolation returns a further sentence on the first incident that violates more than a default limit, or "".
-func (g group) firstViolation() string {
+// ownChecks describes the worst that the group's runs showed besides their objectives, or returns "".
+func (g group) ownChecks() (text string) {
 	for _, r := range g.results {
-		for _, v := range r.Verdicts {
-			if !v.AsExpected() && len(v.Incidents) > 0 && checkSortOf(v) == violates {
-				return fmt.Sprintf(". With seed %s, %s", r.Seed(), strings.TrimSuffix(v.Incidents[0].Harm(), "."))
-			}
+		r.Verdicts, _ = splitObjectives(r.Verdicts)
+		b := r.brief()
+		if len(b.Items) == 0 {
+			continue
 		}
+		worst := b.Items[max(0, slices.IndexFunc(b.Items, brief.Item.Fails))]
+		own := fmt.Sprintf("%s seed %s, %s: %s", g.title(), r.Seed(), worst.Label,
+			sentences(worst.Text, worst.Limit, worst.Violates))
+		if more := len(b.Items) - 1 + b.More; more > 0 {
+			own += fmt.Sprintf(" Its report has %d more.", more)
+		}
+		if worst.Fails() {
+			return own
+		}
+		text = cmp.Or(text, own)
 	}
-	return ""
-}
-
-// checkSortOf returns an index of checkSorts.
-func checkSortOf(v verdict.Verdict) int {
-	isBeyondDefault := func(i verdict.Incident) bool {
-		hasDefaultBound := i.Bound != nil && i.Bound.Origin == verdict.OriginDefault
-		isLateByDefault := i.Kind == verdict.Late && hasDefaultBound
-		return i.Known != "" || isLateByDefault
-	}
-	isWorse := func(i verdict.Incident) bool { return !isBeyondDefault(i) }
-	onlyLate := len(v.Incidents) > 0 && !slices.ContainsFunc(v.Incidents, isWorse)
-	switch {
-	case v.Known:
-		return hasKnownFailures
-	case v.Outcome == verdict.Undecided:
-		return isUndecided
-	case v.Outcome == verdict.Holds:
-		return holdsUnexpectedly
-	case onlyLate:
-		return exceedsDefaults
-	}
-	return violates
+	return text
 }

@@ -120,7 +120,7 @@ var mainFigures = []verdict.Property{
 
 // columns returns the objectives. If there are none, it returns the main figures that some run measured, and apart
 // from them those that are always 0.
-func (s study) columns() (shown, zero []verdict.Property) {
+func (s study) columns() (shown []verdict.Property, zero []string) {
 	if len(s.objectives) > 0 {
 		return s.objectives, nil
 	}
@@ -129,7 +129,7 @@ func (s study) columns() (shown, zero []verdict.Property) {
 		switch o := all.overSeeds(name); {
 		case len(o.measured) == 0:
 		case o.worst().Value == 0:
-			zero = append(zero, name)
+			zero = append(zero, string(name))
 		default:
 			shown = append(shown, name)
 		}
@@ -286,9 +286,9 @@ func (s study) legend() string {
 	case !s.severalSeeds():
 		return ""
 	case len(s.objectives) == 0:
-		return "median / worst value"
+		return "Cells have the median / the worst value."
 	}
-	return "median / worst value / runs that met the objective"
+	return "Cells have the median / the worst value / the runs that met the objective."
 }
 
 // limit returns an objective's limit for the head of its column.

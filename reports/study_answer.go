@@ -1,8 +1,8 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -52,10 +52,10 @@ func (c combination) remarks() (all []remark) {
 			add("ended early", "a run ended early", "bad")
 		}
 		if r.omits(run.NotTried) {
-			add("one moment", "only at the written times", "unsure")
+			add("fixed times", "only at the written times", "unsure")
 		}
 		if r.omits(run.MayCome) {
-			add("too short", "the runs end before a timer that their faults may start", "unsure")
+			add("ends before a timer", "the runs end before a timer that their faults may start", "unsure")
 		}
 		if r.Figures.MissedRate != nil {
 			add("rate missed", "the load fell short of its rate", "unsure")
@@ -129,8 +129,8 @@ func (s study) answer() (sentence, mood string) {
 		clauses = append(clauses, s.naming(meeting[caveat])+", but "+caveat)
 	}
 	if len(clauses) == 0 && len(unproven) > 0 {
-		return fmt.Sprintf("no recommendation yet: %s may miss an objective with another timing; add %s to try them all",
-			s.naming(unproven), allPhasesFlag), mood
+		return "no recommendation yet: " + s.naming(unproven) +
+			" may miss an objective if the faults begin at another moment; add " + allPhasesFlag, mood
 	}
 	if len(clauses) == 0 {
 		return s.closest(), "bad"
@@ -181,44 +181,48 @@ func (s study) valuesOf(field int, some []combination) string {
 	return s.fields[field] + "=" + strings.Join(texts, " or ")
 }
 
-// closest says that no combination meets all objectives, and names those with the fewest unmet objectives. Among them
-// it prefers the smallest excess over the limits.
+// closest says that no combination meets all objectives. It names the closest ones only if no other is closer on any
+// objective, and some other is further away.
 func (s study) closest() string {
-	worst := map[verdict.Property]float64{}
-	for _, c := range s.combinations {
-		for _, name := range s.objectives {
-			if o := c.overSeeds(name); len(o.measured) > 0 {
-				worst[name] = max(worst[name], o.worst().Value)
-			}
-		}
-	}
-	var best []combination
-	var fewest int
-	var least float64
-	for _, c := range s.combinations {
-		unmet, excess := s.unmet(c), 0.0
-		for _, name := range unmet {
-			// A limit may be 0, so the scale is the worst value of the study. No measurement counts as worse than that.
-			o := c.overSeeds(name)
-			hasValue := len(o.measured) > 0 && !o.worst().NeverRecovered
-			if o.missed > 0 && hasValue && worst[name] > 0 {
-				excess += (o.worst().Value - o.objective.Limit) / worst[name]
-			} else {
-				excess += 2
-			}
-		}
-		switch order := cmp.Or(cmp.Compare(len(unmet), fewest), cmp.Compare(excess, least)); {
-		case best == nil || order < 0:
-			best, fewest, least = []combination{c}, len(unmet), excess
-		case order == 0 && s.shortfall(c) == s.shortfall(best[0]):
-			best = append(best, c)
-		}
-	}
 	const none = "no value meets all objectives; "
-	if len(best) == len(s.combinations) {
-		return none + "with each of them, " + s.shortfall(best[0])
+	best := slices.DeleteFunc(slices.Clone(s.combinations), func(c combination) bool {
+		return slices.ContainsFunc(s.combinations, func(other combination) bool { return s.isCloserOnAny(other, c) })
+	})
+	if len(best) == 0 {
+		return none + "none is the closest on all of them"
 	}
-	return none + "the closest is " + s.naming(best) + ", where " + s.shortfall(best[0])
+	shortfall := s.shortfall(best[0])
+	isShared := !slices.ContainsFunc(best, func(c combination) bool { return s.shortfall(c) != shortfall })
+	switch isTie := len(best) == len(s.combinations); {
+	case isTie && isShared:
+		return none + "with each of them, " + shortfall
+	case isTie:
+		return none + "none is closer than the others"
+	case isShared:
+		return none + "the closest is " + s.naming(best) + ", where " + shortfall
+	}
+	return none + "the closest is " + s.naming(best)
+}
+
+// isCloserOnAny reports whether a is closer than b to meeting some objective, by enough to show in their cells.
+func (s study) isCloserOnAny(a, b combination) bool {
+	return slices.ContainsFunc(s.objectives, func(name verdict.Property) bool {
+		excessOfA, printedA := a.overSeeds(name).excess()
+		excessOfB, printedB := b.overSeeds(name).excess()
+		return excessOfA < excessOfB && printedA != printedB
+	})
+}
+
+// excess returns by how much the worst run exceeds the limit, and that run's figure as it is printed, with the limit.
+// An excess without a known end is infinite.
+func (o overSeeds) excess() (_ float64, printed string) {
+	switch {
+	case o.outcome() == verdict.Holds:
+		return 0, string(verdict.Holds)
+	case o.missed == 0, len(o.measured) == 0, o.worst().AtLeast, o.worst().NeverRecovered:
+		return math.Inf(1), string(verdict.Undecided)
+	}
+	return o.worst().Value - o.objective.Limit, impactCell(o.worst()) + limitText(o.objective)
 }
 
 // shortfall describes the objectives that a combination does not meet, and its remarks.

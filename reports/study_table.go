@@ -1,153 +1,108 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
-	"io"
+	"os"
 	"slices"
 	"strings"
-
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
+	"time"
 
 	"muster/checker/verdict"
-	"muster/model/words"
+	"muster/model/run"
 )
 
-// Varies reports whether the results have several values of --vary for one scenario.
-func Varies(results []Result) bool { return slices.ContainsFunc(studies(results), study.varies) }
+// varies reports whether all results come from --vary, with several values for some scenario.
+func varies(results []Result) bool {
+	all := studies(results)
+	return slices.ContainsFunc(all, study.varies) &&
+		!slices.ContainsFunc(all, func(s study) bool { return len(s.fields) == 0 })
+}
 
-// WhatIf writes a table for each varied scenario, with a row for each combination of values and a column for each
-// objective. Below it, one run stands for each property that is not as expected, and one for the first objective that
-// is missed. WhatIf returns a line for each scenario that says which values meet all objectives, so that the caller can
-// print these last. colour and control characters are as in Table.
-func WhatIf(w io.Writer, results []Result, colour bool) (answers string, err error) {
-	var out strings.Builder
+// whatIf returns the parts of the screen of varied runs. The first says which values meet all objectives. Below each
+// scenario's grid, one run stands for each property that is not as expected, and one for the first objective that is
+// missed.
+func whatIf(results []Result, colour bool) []string {
+	parts := []string{""}
 	all := studies(results)
 	for _, s := range all {
-		out.WriteString(s.table(colour) + s.notes() + s.worstMiss())
-		answer, _ := s.answer()
+		g := s.grid(unlinked)
 		if len(all) > 1 {
-			answer = s.title + ": " + answer
+			g.Answer = s.title + ": " + g.Answer
 		}
-		answers += escaped(answer) + "\n"
+		parts[0] += escaped(g.Answer) + "\n"
+		parts = append(parts, g.text(colour), screens(withoutMisses(s.results())), s.worstMiss())
 	}
-	out.WriteString(commonNotes(results) + imitationLines(results))
-	_, err = io.WriteString(w, out.String())
-	return answers, err
+	return parts
 }
 
-// objectiveTables returns a table for each scenario that has objectives and several seeds.
-func objectiveTables(results []Result, colour bool) (tables string) {
-	for _, s := range studies(results) {
-		if len(s.objectives) > 0 && s.severalSeeds() {
-			tables += s.table(colour)
-		}
+// withoutMisses returns the runs without their missed objectives, which a grid has.
+func withoutMisses(results []Result) (all []Result) {
+	for _, r := range results {
+		r.Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool {
+			return v.Objective != nil && v.Outcome == verdict.Violated
+		})
+		all = append(all, r)
 	}
-	return tables
+	return all
 }
 
-// table returns the study's heading and table. To fit a terminal, it stacks the parts of each cell, and then omits
-// objectives that all runs meet.
-func (s study) table(colour bool) string {
-	heading := s.title + ", " + words.Counted(len(s.results()), "run")
-	if legend := s.legend(); legend != "" {
-		heading += ": " + legend
+// latestFirst sorts studies by the time at which their last varied run was written.
+func latestFirst(all []study) []study {
+	written := map[string]time.Time{}
+	for _, s := range all {
+		for _, r := range s.results() {
+			if info, err := os.Stat(r.Folder.Path(run.RunFile)); err == nil && r.Run.Varied.Study != "" &&
+				info.ModTime().After(written[studyOf(r)]) {
+				written[studyOf(r)] = info.ModTime()
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b study) int {
+		return written[studyOf(b.combinations[0].results[0])].Compare(written[studyOf(a.combinations[0].results[0])])
+	})
+	return all
+}
+
+// grid returns a row for each combination of values, and a column for each objective. A figure links to the run with
+// its worst value, and a remark to the first run that has it.
+func (s study) grid(linkOf func(Result) string) grid {
+	g := grid{Heading: "Objectives of " + s.title, Keys: s.fields}
+	if len(s.fields) > 0 {
+		g.Heading = fmt.Sprintf("%s, by %s", s.title, strings.Join(s.fields, " and "))
+		g.Answer, g.Mood = s.answer()
 	}
 	columns, zero := s.columns()
-	rows := s.rows(columns, false, colour)
-	if text.LongestLineLen(rows) > words.Width {
-		rows = s.rows(columns, true, colour)
-	}
-	var hidden []verdict.Property
-	for at := len(columns) - 1; at >= 0 && text.LongestLineLen(rows) > words.Width; at-- {
-		if (combination{results: s.results()}).overSeeds(columns[at]).outcome() == verdict.Holds {
-			hidden, columns = slices.Insert(hidden, 0, columns[at]), slices.Concat(columns[:at], columns[at+1:])
-			rows = s.rows(columns, true, colour)
-		}
-	}
-	return words.Paragraph(escaped(heading)) + rows +
-		words.Paragraph(noteOn(hidden, "hidden because all runs meet them")) + words.Paragraph(noteOn(zero, alwaysZero))
-}
-
-const symbolsLegend = "✓ holds   ✗ violated   ? undecided   ! not what the scenario expects\n"
-
-// valueWidth limits the columns of the varied fields.
-const valueWidth = 22
-
-func (s study) rows(columns []verdict.Property, stacked, colour bool) string {
-	paint := func(cell, mood string) string {
-		if !colour || mood == "" {
-			return cell
-		}
-		return moodColours[mood].EscapeSeq() + cell + text.EscapeReset
-	}
-	writer := plainTable()
-	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
-	var head table.Row
-	for _, field := range s.fields {
-		head = append(head, wrapValue(field))
-	}
 	for _, name := range columns {
-		head = append(head, strings.TrimSpace(escaped(name)+"\n"+s.limit(name)))
+		g.Columns = append(g.Columns, gridColumn{string(name), s.limit(name)})
 	}
-	if s.varies() { // otherwise the table of verdicts has them
-		head = append(head, "properties")
-	}
-	writer.AppendHeader(head)
+	g.Columns = append(g.Columns, gridColumn{Name: "properties"})
+	legend := []string{s.legend(), "", ""}
 	for _, c := range s.combinations {
-		var row table.Row
+		var row gridRow
 		for _, value := range c.Values {
-			row = append(row, wrapValue(value.Text))
+			row.Names = append(row.Names, value.Text)
 		}
 		for _, name := range columns {
 			o := c.overSeeds(name)
-			parts := o.parts(s.severalSeeds())
-			for i := range parts {
-				parts[i] = paint(parts[i], o.mood())
+			cell := gridCell{{strings.Join(o.parts(s.severalSeeds()), " / "), o.mood(), linkOf(o.worstRun)}}
+			if len(o.measured) > 0 && atSubscribers(o.worst()) != "" {
+				cell = append(cell, gridLine{Text: atSubscribers(o.worst()), Link: linkOf(o.worstRun)})
 			}
-			switch {
-			case !stacked:
-				row = append(row, strings.Join(parts, " / "))
-			case o.objective != nil: // below the value, not below its symbol
-				row = append(row, strings.Join(parts, "\n  "))
-			default:
-				row = append(row, strings.Join(parts, "\n"))
-			}
+			row.Cells = append(row.Cells, cell)
 		}
-		remarks := []string{paint(symbol(verdict.Holds), "good")}
+		remarks := gridCell{{symbol(verdict.Holds), "good", linkOf(c.results[0])}}
 		for i, r := range c.remarks() {
-			remarks = append(remarks[:i], paint(escaped(r.text(c)), r.mood))
+			remarks = append(remarks[:i], gridLine{r.text(c), r.mood, linkOf(r.first)})
+			legend[1] = "✓ holds, ✗ violated, ? undecided, ! not what the scenario expects."
 		}
-		writer.AppendRow(append(row, strings.Join(remarks, "\n"))[:len(head)])
+		row.Cells = append(row.Cells, remarks)
+		g.Rows = append(g.Rows, row)
 	}
-	var rows strings.Builder
-	for line := range strings.Lines(writer.Render()) {
-		rows.WriteString(strings.TrimRight(line, " \n") + "\n")
+	if len(zero) > 0 {
+		legend[2] = "Hidden because they are 0 in all runs that measure them: " + strings.Join(zero, ", ") + "."
 	}
-	return rows.String()
-}
-
-// wrapValue returns a field's name or value as visible text that fits its column.
-func wrapValue(value string) string {
-	return wrapCell(escaped(words.Truncated(value, 4*valueWidth)), valueWidth)
-}
-
-// notes returns the lines below a study's table. They explain the first run with each unexpected verdict, except a
-// missed objective; see worstMiss.
-func (s study) notes() (legend string) {
-	results := slices.Clone(s.results())
-	for i, r := range results {
-		if slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool {
-			return v.Objective == nil && (v.Outcome != verdict.Holds || !v.AsExpected())
-		}) {
-			legend = symbolsLegend
-		}
-		results[i].Verdicts = slices.DeleteFunc(slices.Clone(r.Verdicts), func(v verdict.Verdict) bool {
-			return v.Objective != nil && v.Outcome == verdict.Violated
-		})
-	}
-	return legend + screens(results)
+	g.Legend = sentences(legend...)
+	return g
 }
 
 // worstMiss returns the table of the run with the highest value of the first objective that is missed, or "".
@@ -171,14 +126,4 @@ func (s study) worstMiss() string {
 		return tableText(title, worst.table(maxHarms))
 	}
 	return ""
-}
-
-const alwaysZero = "hidden because they are 0 in all runs that measure them"
-
-// noteOn names the figures that a table leaves out for a reason. It returns "" if there are none.
-func noteOn(figures []verdict.Property, reason string) (note string) {
-	for _, name := range figures {
-		note = cmp.Or(note, reason+":") + " " + string(name) + ","
-	}
-	return strings.TrimSuffix(note, ",")
 }

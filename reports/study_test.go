@@ -62,18 +62,19 @@ func withNoLoss(outcome verdict.Outcome, results []Result) []Result {
 	return results
 }
 
-func whatIf(t *testing.T, results ...[]Result) (table, answer string) {
+// variedScreen returns the screen of some varied runs, apart from its first line, and that line.
+func variedScreen(t *testing.T, results ...[]Result) (table, answer string) {
 	var out strings.Builder
-	answer, err := WhatIf(&out, slices.Concat(results...), false)
-	require.NoError(t, err)
-	return out.String(), strings.TrimSuffix(answer, "\n")
+	require.NoError(t, Table(&out, slices.Concat(results...), false))
+	answer, table, _ = strings.Cut(out.String(), "\n\n")
+	return table, answer
 }
 
 func TestWhatIfHasARowForEachValue(t *testing.T) {
-	table, _ := whatIf(t, runsWith("lease=2m", 121, 125, 122), runsWith("lease=30s", 31, 33, 32),
+	table, _ := variedScreen(t, runsWith("lease=2m", 121, 125, 122), runsWith("lease=30s", 31, 33, 32),
 		withNoLoss(verdict.Violated, runsWith("lease=5s", 6, 7, 8)), runsWith("lease=1m", 59, 61, unmeasured),
 		runsWith("lease=45s", 40, 41, growing))
-	assert.Equal(t, `lost, 15 runs: median / worst value / runs that met the objective
+	assert.Equal(t, `lost, by lease
 lease  dead_listed                   properties
        limit 60.0 s
 ───────────────────────────────────────────────────────────
@@ -82,7 +83,8 @@ lease  dead_listed                   properties
 45s    ? 41.0 s / ≥45.5 s / 2 of 3   ✓
 1m     ✗ 60.0 s / 61.0 s / 1 of 3    ✓
 2m     ✗ 122.0 s / 125.0 s / 0 of 3  ✓
-✓ holds   ✗ violated   ? undecided   ! not what the scenario expects
+Cells have the median / the worst value / the runs that met the objective. ✓ holds, ✗ violated, ? undecided, ! not what
+the scenario expects.
 
 lost [lease=5s] seed 3: FAILED
 
@@ -121,7 +123,7 @@ func TestWhatIfSaysWhichValuesMeetAllObjectives(t *testing.T) {
 		},
 		none + "with each of them, dead_listed is undecided": {runsWith("n=3", unmeasured), runsWith("n=5", growing)},
 	} {
-		_, got := whatIf(t, results...)
+		_, got := variedScreen(t, results...)
 		assert.Equal(t, answer, got)
 	}
 }
@@ -133,8 +135,8 @@ func TestWhatIfShowsTheMainFiguresWithoutObjectives(t *testing.T) {
 		r.Verdicts = r.Verdicts[:1]
 		r.Figures.Impacts = append(r.Figures.Impacts, verdict.Impact{Name: "elections", Unit: "count"})
 	}
-	table, answer := whatIf(t, results)
-	assert.Regexp(t, `n +dead_listed +properties\n─+\n3 +20.0 s +✓\n5 +70.0 s +✓\nhidden .*: elections\n`, table)
+	table, answer := variedScreen(t, results)
+	assert.Regexp(t, `n +dead_listed +properties\n─+\n3 +20.0 s +✓\n5 +70.0 s +✓\nHidden .*: elections\.\n`, table)
 	assert.Contains(t, answer, "no objectives")
 	assert.Subset(t, measure.ImpactNames(), mainFigures)
 }
@@ -149,10 +151,12 @@ func TestWhatIfFitsATerminal(t *testing.T) {
 				verdict.Verdict{Property: name, Expected: verdict.Holds, Outcome: verdict.Holds, Objective: &met})
 		}
 	}
-	table, _ := whatIf(t, results)
+	table, _ := variedScreen(t, results)
 	assert.LessOrEqual(t, text.LongestLineLen(table), words.Width, table)
 	assert.Contains(t, table, "✗ 70.5 s")
-	assert.Contains(t, table, "hidden because all runs meet them: ")
+	for _, name := range measure.ImpactNames() {
+		assert.Contains(t, table, name)
+	}
 }
 
 func TestSeveralSeedsAreSummedUpWithoutVary(t *testing.T) {
@@ -170,25 +174,20 @@ func TestSeveralSeedsAreSummedUpWithoutVary(t *testing.T) {
 	}
 }
 
-func TestIndexPlotsEachObjectiveAgainstTheValue(t *testing.T) {
+func TestIndexHasAGridForEachStudy(t *testing.T) {
 	const odd = "<script>&"
 	older := runsWith("n=7 p=a", 1)
 	older[0].Run.Varied.Study = "another"
 	shown, err := indexOf("out", slices.Concat(runsWith("n=3 p=a", 1, 2), runsWith("n=3 p="+odd, 61, growing),
 		runsWith("n=5 p=a", unmeasured, unmeasured), older))
 	require.NoError(t, err)
-	require.Len(t, shown.Studies, 2, "runs of another version of the scenario are not mixed in")
-	assert.NotEqual(t, shown.Studies[0].Heading, shown.Studies[1].Heading)
-	s := shown.Studies[1]
-	assert.Equal(t, "All objectives are met with n=3 and p=a", s.Answer)
-	require.Len(t, s.Pictures, 1)
-	assert.Equal(t, []string{"seconds, for each p: " + odd, "seconds, for each p: a"}, s.Pictures[0].Series)
-	for _, part := range []string{">limit<", ">3<", ">5<", ">?<"} {
-		assert.Contains(t, string(s.Pictures[0].SVG), part)
-	}
+	require.Len(t, shown.Grids, 2, "runs of another version of the scenario are not mixed in")
+	assert.NotEqual(t, shown.Grids[0].Heading, shown.Grids[1].Heading)
+	s := shown.Grids[1]
+	assert.Equal(t, "all objectives are met with n=3 and p=a", s.Answer)
 	html, err := page("index.html", shown)
 	require.NoError(t, err)
-	assert.Contains(t, string(html), s.Answer)
+	assert.Contains(t, string(html), words.Capitalized(s.Answer))
 	assert.NotContains(t, string(html), odd)
 }
 
@@ -197,7 +196,7 @@ func TestWhatIfShowsTheTableOfTheWorstRun(t *testing.T) {
 	for i := range results {
 		results[i].Figures.Paths = &account.Table{Sides: []account.Column{{Cells: []account.Cell{{Prompt: i}}}}}
 	}
-	table, _ := whatIf(t, results)
+	table, _ := variedScreen(t, results)
 	assert.Regexp(t, `(?s)lease=2m seed 2 has the worst dead_listed: .* all 3 succeeded\n`, table)
 }
 
@@ -213,32 +212,32 @@ func inPhases(results []Result) []Result {
 func TestWhatIfRecommendsOnlyAfterAllPhases(t *testing.T) {
 	all := slices.Repeat([]float64{31}, run.Phases)
 	missed := inPhases(runsWith("lease=2m", 121))
-	_, answer := whatIf(t, inPhases(runsWith("lease=30s", all[1:]...)), missed)
+	_, answer := variedScreen(t, inPhases(runsWith("lease=30s", all[1:]...)), missed)
 	assert.Equal(t,
-		"no recommendation yet: lease=30s may miss an objective with another timing; add --seeds 8 to try them all",
+		"no recommendation yet: lease=30s may miss an objective if the faults begin at another moment; add --seeds 8",
 		answer)
 
 	proven := inPhases(runsWith("lease=30s", all...))
-	_, answer = whatIf(t, proven, missed)
+	_, answer = variedScreen(t, proven, missed)
 	assert.Equal(t, "all objectives are met with lease=30s", answer)
 
 	proven[0].Omitted = []run.Omission{{Kind: run.MayCome, What: "a node forgets", Why: "the run is short"}}
-	table, answer := whatIf(t, proven, missed)
-	assert.Contains(t, table, "may still come in 1 of 9 runs: a node forgets")
+	table, answer := variedScreen(t, proven, missed)
+	assert.Contains(t, table, "may happen after the run in 1 of 9 runs: a node forgets")
 	assert.Equal(t,
 		"all objectives are met with lease=30s, but the runs end before a timer that their faults may start", answer)
 }
 
 func TestAResultSaysHowManyPhasesItCovers(t *testing.T) {
 	for seeds, want := range map[int]string{
-		1:          `1 of 8 timings.*1 s later than written\n +all 8 +muster simulate lost.yaml --as-nacos --seeds 8\n`,
-		3:          `the runs cover 3 of 8 timings.*--seeds 8\n`,
+		1:          `may be worse;.*1 s later than written\n +seeds +muster simulate lost.yaml --as-nacos --seeds 8\n`,
+		3:          `other seeds may be worse; use --seeds 8\n`,
 		run.Phases: "",
 	} {
 		var out strings.Builder
 		require.NoError(t, Table(&out, inPhases(runsWith("", slices.Repeat([]float64{31}, seeds)...)), false))
 		assert.Regexp(t, want, out.String())
-		assert.Equal(t, want != "", strings.Contains(out.String(), "timings"), out.String())
+		assert.Equal(t, want != "", strings.Contains(out.String(), phasesMatter), out.String())
 	}
 }
 
@@ -247,7 +246,7 @@ func TestARunWithoutACommandOffersNoneForAllPhases(t *testing.T) {
 	killed[0].Run.Replay = ""
 	var out strings.Builder
 	require.NoError(t, Table(&out, killed, false))
-	assert.Contains(t, out.String(), "1 of 8 timings")
+	assert.Contains(t, out.String(), phasesMatter)
 	assert.NotContains(t, out.String(), "--seeds")
 }
 
@@ -268,4 +267,49 @@ func TestManyNotesDoNotCutAMissedObjective(t *testing.T) {
 	require.NoError(t, Table(&out, []Result{r}, false))
 	assert.Contains(t, strings.Join(strings.Fields(out.String()), " "), reason)
 	assert.Contains(t, out.String(), "met: live_missing")
+}
+
+// withOutage gives each run a second objective, write_outage, with a limit of 5 s.
+func withOutage(seconds float64, results []Result) []Result {
+	impact := verdict.Impact{Name: "write_outage", Value: seconds * 1000, Unit: "ms"}
+	v := verdict.Verdict{
+		Property: impact.Name, Expected: verdict.Holds, Outcome: verdict.Holds,
+		Objective: &verdict.Objective{Limit: 5000, Unit: "ms", Measured: &impact},
+	}
+	if seconds > 5 {
+		v.Outcome = verdict.Violated
+	}
+	for i := range results {
+		results[i].Verdicts = append(results[i].Verdicts, v)
+	}
+	return results
+}
+
+func TestOnlyAValueThatIsReallyCloserIsCalledTheClosest(t *testing.T) {
+	const tradeOff = "none is the closest on all of them"
+	const same = "with each of them, dead_listed reaches 61.1 s (limit 60.0 s)"
+	value := func(n string, deadListed, outage float64) []Result {
+		return withOutage(outage, runsWith("n="+n, deadListed))
+	}
+	for name, c := range map[string]struct {
+		a, b []Result
+		want string
+	}{
+		"a lead of 0.1 ms":           {value("1", 61.1, 1), value("2", 61.1001, 1), same},
+		"a lead in what both meet":   {value("1", 61.1, 1), value("2", 61.1, 4), same},
+		"each misses another":        {value("1", 70, 1.1), value("2", 10, 12.1), tradeOff},
+		"each misses one by more":    {value("1", 70, 20), value("2", 90, 6), tradeOff},
+		"a hair closer, far further": {value("1", 61.1001, 6), value("2", 61.1, 12.1), "the closest is n=1, where"},
+	} {
+		_, answer := variedScreen(t, c.a, c.b)
+		assert.Contains(t, answer, "no value meets all objectives; "+c.want, name)
+	}
+}
+
+func TestWhatIfShowsWhatSubscribersSawIfThatDiffers(t *testing.T) {
+	slow, fast := runsWith("n=1", 61), runsWith("n=2", 61)
+	slow[0].Verdicts[1].Objective.Measured.AtSubscribers = new(61_000.0)
+	fast[0].Verdicts[1].Objective.Measured.AtSubscribers = new(700.0)
+	table, _ := variedScreen(t, slow, fast)
+	assert.Regexp(t, `\n1 +✗ 61.0 s +✓\n2 +✗ 61.0 s +✓\n +700 ms at subscribers\n`, table)
 }

@@ -16,7 +16,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/account"
-	"muster/checker/measure"
 	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -52,7 +51,7 @@ func TestTheWidestTablesFitATerminal(t *testing.T) {
 		}
 		results := resultsOf(t, f, asExpected(1))
 		results[0].Folder = "" // paths are never wrapped
-		shown := tabulateVerdicts(groups(results), results, false) + results[0].firstScreen(false)
+		shown := tabulateVerdicts(groups(results), false) + results[0].firstScreen(false)
 		for line := range strings.SplitSeq(shown, "\n") {
 			require.LessOrEqual(t, utf8.RuneCountInString(line), words.Width, line)
 		}
@@ -119,26 +118,27 @@ func TestTable(t *testing.T) {
 		}
 	}
 	require.Contains(t, text.String(), `
-calm                7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at all nodes for 57 s
-                               ✓ 2 hold
-leader-isolated     7    60 s  ✗ local-reads-linearizable: violated, as expected  98 at all nodes for 57 s
-                               ✗ converged: violated
-                               ? no-loss: undecided
-                               ? expiry: undecided, not required
-                               ✓ 2 hold
-                   12    60 s  ✗ local-reads`)
+calm                7  ✗ local-reads-linearizable: violated, as expected
+                       ✓ 2 hold
+leader-isolated     7  ✗ local-reads-linearizable: violated, as expected
+                       ✗ converged: violated
+                       ? no-loss: undecided
+                       ? expiry: undecided, not required
+                       ✓ 2 hold
+                   12  ✗ local-reads`)
 	require.Contains(t, text.String(), "\n"+verdict.Converged.Described()+"\n")
 	require.Contains(t, text.String(),
 		"leader-isolated seed 7: FAILED\n\n  violated  n3 lacked 2 instances until the end. At 55.0 s: n3 lists 8 of "+
 			"10. ")
 	require.Contains(t, text.String(), "undecided: no-loss")
 	require.Contains(t, text.String(), "1 more run that did not pass is not described here.")
-	require.Contains(t, text.String(), "3 runs, 2 of them not as expected; 12 simulated seconds per CPU second\n")
+	require.Regexp(t, "^2 of 3 runs not as expected\n\nleader-isolated seed 7: FAILED\n", text.String(),
+		"the verdict comes first, and then its cause")
 
 	var colourful strings.Builder
 	require.NoError(t, Table(&colourful, []Result{results[2], results[2]}, true))
 	require.Contains(t, colourful.String(), "\x1b[32m✓")
-	require.Contains(t, colourful.String(), "2 runs, every verdict as expected; 12 simulated")
+	require.Contains(t, colourful.String(), "2 runs, every verdict as expected\n")
 }
 
 func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
@@ -149,7 +149,8 @@ func TestTableBreaksLongNamesBetweenWords(t *testing.T) {
 	} {
 		var text strings.Builder
 		require.NoError(t, Table(&text, slices.Repeat([]Result{{Run: run.Run{Scenario: name}}}, 2), false))
-		for i, line := range strings.Split(text.String(), "\n")[2:4] {
+		_, rows, _ := strings.Cut(text.String(), "─\n")
+		for i, line := range strings.Split(rows, "\n")[:2] {
 			require.Equal(t, want[i], strings.TrimSpace(line[:min(len(line), 24)]), name)
 		}
 	}
@@ -234,26 +235,21 @@ func TestIndex(t *testing.T) {
 	interrupted := newFixture(3)
 	interrupted.change = func(r *run.Run) { r.Interrupted = "the clients' machine stopped" }
 	folders := writeFolders(t, filepath.Join(out, "runs"), newFixture(2), newFixture(1), interrupted, asExpected(1))
-	require.NoError(t, WriteIndex(t.Context(), out, folders))
+	require.NoError(t, WriteIndex(out, folders))
 	text, root := parsePage(t, filepath.Join(out, IndexFile))
 	requireSelfContained(t, root)
 
-	require.Contains(t, textOf(byID(t, root, "calm").Parent), "1 run as expected")
-	require.Regexp(t, `leader-isolated The median of 3 runs.* Raft \(CP\) new leader in [\d.]+ s`, textOf(root))
-	leader := byID(t, root, "leader-isolated").Parent
-	require.Contains(t, textOf(leader), "3 of 3 runs not as expected")
-	require.Contains(t, textOf(leader), "Seed 3 was interrupted: the clients' machine stopped")
-	cells := elements(leader, func(n *html.Node) bool { return strings.HasPrefix(attribute(n, "class"), "cell ") })
-	require.Len(t, cells, 3*6, "a cell for each seed and property")
-	require.Equal(t, "runs/leader-isolated-1/report.html#verdict-linearizable", attribute(cells[0], "href"))
-	require.Equal(t, "cell good", attribute(cells[0], "class"))
-	require.Contains(t, attribute(cells[9], "title"), "seed 1: converged violated, expected holds")
-	for _, name := range []string{"failover", "unavailable-persistent-writes", "convergence"} {
-		byID(t, root, "picture-"+name)
-		require.FileExists(t, filepath.Join(out, run.PlotsFolder, name+".svg"))
-	}
+	require.Regexp(t, `The median of 3 runs.* Raft \(CP\) new leader in [\d.]+ s`,
+		textOf(byID(t, root, "leader-isolated")))
+	require.Contains(t, textOf(byID(t, root, "failures")), "ended early: the clients' machine stopped")
+	require.Regexp(t, "leader-isolated 3 of 3 .* calm 0 of 1", textOf(byID(t, root, "matrix")))
+	seeds := elements(byID(t, root, "leader-isolated"), func(n *html.Node) bool { return n.Data == "a" })
+	require.Len(t, seeds, 3)
+	require.Equal(t, "runs/leader-isolated-1/report.html", attribute(seeds[0], "href"))
+	require.NotContains(t, text, "<svg", "its only times are those of the runs' tables")
+	require.NoDirExists(t, filepath.Join(out, run.PlotsFolder))
 
-	require.NoError(t, WriteIndex(t.Context(), out, []run.Folder{folders[3], folders[1], folders[0], folders[2]}))
+	require.NoError(t, WriteIndex(out, []run.Folder{folders[3], folders[1], folders[0], folders[2]}))
 	again, err := os.ReadFile(filepath.Join(out, IndexFile))
 	require.NoError(t, err)
 	require.Equal(t, text, string(again), "whatever the order of the folders")
@@ -261,7 +257,7 @@ func TestIndex(t *testing.T) {
 
 func TestIndexOfNothing(t *testing.T) {
 	out := t.TempDir()
-	require.NoError(t, WriteIndex(t.Context(), out, nil))
+	require.NoError(t, WriteIndex(out, nil))
 	text, root := parsePage(t, filepath.Join(out, IndexFile))
 	requireSelfContained(t, root)
 	require.Contains(t, text, "There are no runs here.")
@@ -275,10 +271,9 @@ func TestEveryPropertyHasAMeaning(t *testing.T) {
 
 func TestIndexOfOneRunLeadsToItsReport(t *testing.T) {
 	out := t.TempDir()
-	require.NoError(t, WriteIndex(t.Context(), out, writeFolders(t, out, newFixture(1))))
-	text, root := parsePage(t, filepath.Join(out, IndexFile))
+	require.NoError(t, WriteIndex(out, writeFolders(t, out, newFixture(1))))
+	_, root := parsePage(t, filepath.Join(out, IndexFile))
 	require.Equal(t, "leader-isolated-1/report.html", attribute(byID(t, root, "report"), "href"))
-	require.NotContains(t, text, "Over the seeds")
 }
 
 // overGRPC returns a fixture whose clients speak gRPC.
@@ -350,7 +345,7 @@ func TestForksDifferFromOrdinaryRuns(t *testing.T) {
 	require.Contains(t, table.String(), "5→7→8")
 	page, err := indexOf(t.TempDir(), results)
 	require.NoError(t, err)
-	require.Equal(t, "5→7→8", page.Scenarios[0].Runs[0].Seed)
+	require.Equal(t, "5→7→8", page.Scenarios[0].Seeds[0].Symbol)
 }
 
 // Runs that were broken on purpose stand apart from healthy ones, and a comparison with them says so.
@@ -447,7 +442,8 @@ func TestAFullScreenKeepsItsCaveats(t *testing.T) {
 		r.Omitted = append(r.Omitted, run.Omission{Kind: run.NotApplied, What: fmt.Sprint("field", i), Why: "no means"})
 	}
 	screen := r.firstScreen(false)
-	require.Regexp(t, `not checked: .* allowed: memory-only \(2 cases\) not observed: .* 59\.0 s.* field39`,
+	require.Regexp(t, `not checked: .* allowed: .* when all nodes died \(memory-only, 2 cases\) `+
+		`not observed: .* 59\.0 s.* field39`,
 		strings.Join(strings.Fields(screen), " "))
 }
 
@@ -485,22 +481,4 @@ func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	require.Equal(t, maxHarms, strings.Count(screen, "Distro at n1: 1 live instance was missing"))
 	require.Contains(t, screen, "for up to 83 s, from 0.0 s to 83.0 s (allowed). "+
 		"The report has 15 lesser harms: Distro instances dead but listed for 3.0 s, stale for 1.0 s.")
-}
-
-func TestTheIndexGivesTheWorstHarmOfAScenario(t *testing.T) {
-	with := func(seed uint64, harms ...account.Harm) Result {
-		return Result{Run: run.Run{Seed: seed}, Figures: measure.Figures{Account: &account.Account{Harms: harms}}}
-	}
-	missing := func(length time.Duration) account.Harm {
-		return account.Harm{Kind: "missing", Place: []string{"", "n1"}, Count: 1, To: length, Length: length}
-	}
-	for want, results := range map[string][]Result{
-		"not measured": {{}},
-		"none":         {with(1)},
-		"Seed 2. At n1, an unknown node: 1 live instance was missing for up to 9.0 s, from 0.0 s to 9.0 s (allowed).": {
-			with(1, missing(time.Second)), with(2, missing(9*time.Second)), with(3),
-		},
-	} {
-		require.Equal(t, want, group{results: results}.worstHarm())
-	}
 }

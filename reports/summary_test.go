@@ -60,6 +60,5 @@ func TestTableOfAKilledRun(t *testing.T) {
 	killed := Result{Run: run.Run{Scenario: "calm", Interrupted: "not over: it still runs, or was killed"}}
 	var terminal strings.Builder
 	require.NoError(t, Table(&terminal, []Result{killed, killed}, false))
-	row := strings.Split(terminal.String(), "\n")[2]
-	require.Equal(t, []string{"calm", "0", "–", "none", "interrupted"}, strings.Fields(row))
+	require.Regexp(t, `^2 of 2 runs not as expected\n(?s:.*)or was killed(?s:.*)\ncalm +0  none\n`, terminal.String())
 }

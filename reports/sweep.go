@@ -147,8 +147,21 @@ func (s *Sweep) Skip(notRun []run.Omission) {
 	s.count.Omit(notRun)
 }
 
-// Omissions returns lines that say what the sweep has left out and why, and which known failures it has accepted.
-func (s *Sweep) Omissions() []string { return append(s.omitted.lines(), s.known.Lines()...) }
+// notes says what the sweep has left out and why, and which known failures it has accepted.
+func (s *Sweep) notes() notes {
+	n := notesOn(nil, s.omitted)
+	n.mention(s.known.Lines()...)
+	return n
+}
+
+// Notes returns the sweep's deciding notes, and with details all others too.
+func (s *Sweep) Notes(details bool) []string {
+	n := s.notes()
+	if details {
+		return texts(slices.Concat(n.Deciding, n.Details))
+	}
+	return texts(n.Deciding)
+}
 
 // Failures returns the failures, the most frequent first.
 func (s *Sweep) Failures() []Failure { return s.failures.List() }

@@ -28,7 +28,7 @@ type Digest struct {
 	Untried *run.Tally `json:"untried,omitempty"`
 	// Known counts the incidents of each known failure, by its name.
 	Known map[string]int `json:"known,omitempty"`
-	// Times are the figures whose distributions a sweep shows, in milliseconds, by their names.
+	// Times are the figures whose percentiles a sweep records, in milliseconds, by their names.
 	Times map[string]float64 `json:"times,omitempty"`
 }
 
@@ -50,7 +50,7 @@ type DigestVerdict struct {
 	Known   bool              `json:"known,omitempty"`
 }
 
-// sweptTimes names the figures of a digest, in the order in which they are shown.
+// sweptTimes names the figures of a digest, in the order of its JUnit file.
 var sweptTimes = func() []string {
 	names := []string{"election_ms", "failover_ms", "convergence_ms", "expiry_removed_max_ms"}
 	for _, figure := range []string{"_unavailable_total_ms", "_latency_p99_ms"} {

@@ -90,3 +90,11 @@ func (a acceptances) result(runs int, known run.Known) *junitResult {
 	}
 	return result
 }
+
+// summaryNames name the values of histogram.summary.
+var summaryNames = [...]string{"min", "p50", "p90", "p99", "max"}
+
+func (h *histogram) summary() [len(summaryNames)]float64 {
+	p := h.quantiles(100)
+	return [...]float64{p[0], p[50], p[90], p[99], h.maximum}
+}

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -36,7 +35,7 @@ func sweptFiles(t *testing.T, runs int, order uint64) map[string]string {
 		}.Digest())
 	}
 	out := t.TempDir()
-	require.NoError(t, sum.Write(t.Context(), out, "", func(r run.Run) run.Folder {
+	require.NoError(t, sum.Write(out, "", func(r run.Run) run.Folder {
 		return run.Folder(filepath.Join(out, fmt.Sprint("calm-seed", r.Seed)))
 	}))
 	files := map[string]string{}
@@ -54,13 +53,11 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{whole["index.html"], "10 of 1000 runs not as expected"},
 		{whole["index.html"], `<a href="calm-seed707/report.html">`},
-		{whole["index.html"], "calm [grpc], percentiles (100)"},
 		{whole["junit.xml"], `name="failover_ms.p99" value="990"`},
 		{whole["junit.xml"], `tests="2" failures="1" errors="0" skipped="0"`},
 		{whole["junit.xml"], "10 of 1000 runs: expected holds; holds in 990, violated in 10, undecided in 0"},
 		{whole["summary.md"], "| 10 | " + verdict.Durable.Described() + " violated: lost &lt;write> 907 | " +
 			"`again 907` |"},
-		{whole["index.html"], "900\u00a0ms</td><td class=\"number\">990\u00a0ms"},
 		{part["index.html"], "Stopped after 3 of 1000 runs."},
 		{part["junit.xml"], `name="failover_ms.p50" value="2"`},
 		{part["junit.xml"], `name="sweep" tests="1" failures="0" errors="1" skipped="0"`},
@@ -68,18 +65,6 @@ func TestASweepShowsAllSeeds(t *testing.T) {
 		require.Contains(t, c.text, c.want)
 	}
 	require.NotContains(t, part["index.html"], `http-equiv="refresh"`)
-}
-
-func TestASweepShowsThreeDigits(t *testing.T) {
-	for ms, want := range map[float64]string{999.7: "1.00", 9996: "10.0", 17_012: "17.0", 123_456: "123"} {
-		var sum reports.Sweep
-		sum.Add(reports.Digest{Scenario: "calm", Judged: true, Times: map[string]float64{"election_ms": ms}})
-		out := t.TempDir()
-		require.NoError(t, sum.Write(t.Context(), out, "", nil))
-		text, err := os.ReadFile(filepath.Join(out, "index.html"))
-		require.NoError(t, err)
-		require.Contains(t, string(text), strings.Repeat(`<td class="number">`+want+"\u00a0s</td>", 5))
-	}
 }
 
 func TestASweepGroupsFailuresByCause(t *testing.T) {

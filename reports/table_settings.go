@@ -35,7 +35,7 @@ func takeSettings(results []Result) (summary string, rest []Result) {
 func SettingsSummary(omitted []run.Omission, changes []run.Change) string {
 	var all omissions
 	all.add(slices.DeleteFunc(slices.Clone(omitted), func(o run.Omission) bool { return !o.OfSettings }))
-	all.add(notableChanges(changes))
+	all.add(notableChanges(changes, false))
 	return all.table()
 }
 

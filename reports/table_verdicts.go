@@ -9,26 +9,10 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
+	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/words"
-	"muster/reports/opening"
 )
-
-// missing describes the worst harm in which live instances were missing: "3 at n1 for 12 s".
-func (r Result) missing() string {
-	switch {
-	case r.Run.Interrupted != "":
-		return "interrupted"
-	case r.Figures.Account == nil || r.Figures.Living == 0:
-		return "–"
-	}
-	for _, h := range r.Figures.Account.Harms {
-		if h.Kind == "missing" && h.Count > 0 {
-			return fmt.Sprintf("%d at %s for %s", h.Count, opening.PlaceOf(h), opening.Length(h.Length))
-		}
-	}
-	return "none"
-}
 
 // againstLimit returns the figure of an objective with its limit: "1.5 s (limit 3.0 s)".
 func againstLimit(v verdict.Verdict) string {
@@ -37,12 +21,19 @@ func againstLimit(v verdict.Verdict) string {
 	if figure == nil {
 		return "(" + limit + ")"
 	}
-	if at := figure.AtSubscribers; at != nil {
-		if text := verdict.FormatImpact(*at, figure.Unit); text != verdict.FormatImpact(figure.Value, figure.Unit) {
-			limit += "; " + text + " at subscribers"
-		}
+	if text := atSubscribers(*figure); text != "" {
+		limit += "; " + text
 	}
 	return figure.String() + " (" + limit + ")"
+}
+
+// atSubscribers returns a figure in the subscribers' lists alone, or "" unless that differs from the whole figure.
+func atSubscribers(figure verdict.Impact) string {
+	text := verdict.FormatImpact(*cmp.Or(figure.AtSubscribers, &figure.Value), figure.Unit)
+	if text == verdict.FormatImpact(figure.Value, figure.Unit) {
+		return ""
+	}
+	return text + " at subscribers"
 }
 
 // outcomeText returns a verdict's symbol and word, and says if they are not the bad or good news that they seem.
@@ -79,33 +70,45 @@ func isRoutine(v verdict.Verdict) bool {
 	return v.Outcome == verdict.Holds && v.AsExpected() && v.Objective == nil
 }
 
-// tabulateVerdicts returns a row for each run, followed by what the named properties guarantee.
-func tabulateVerdicts(all []group, results []Result, colour bool) string {
+// tabulateVerdicts returns a row for each run, followed by what the named properties guarantee. A scenario in which
+// every check of every run holds is only counted.
+func tabulateVerdicts(all []group, colour bool) string {
 	writer := plainTable()
-	writer.Style().Box.PaddingLeft, writer.Style().Box.PaddingRight = "", "  "
-	writer.SuppressTrailingSpaces()
-	writer.AppendHeader(table.Row{"scenario", "seed", "lasted", "verdicts", "live instances missing"})
+	writer.AppendHeader(table.Row{"scenario", "seed", "verdicts"})
 	writer.SetColumnConfigs([]table.ColumnConfig{
 		{Number: 1, WidthMax: 24, WidthMaxEnforcer: wrapCell},
 		{Number: 2, Align: text.AlignRight, AlignHeader: text.AlignRight},
-		{Number: 3, Align: text.AlignRight, AlignHeader: text.AlignRight},
-		{Number: 5, WidthMax: 29, WidthMaxEnforcer: wrapCell},
-		{Number: 5, WidthMax: 26, WidthMaxEnforcer: wrapCell},
 	})
+	isNotable := func(r Result) bool {
+		hasNotableVerdict := slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return !isRoutine(v) })
+		return hasNotableVerdict || r.ExitCode() != exit.OK || r.Tally != nil
+	}
+	var listed []Result
+	passed := 0
 	for _, g := range all {
 		title := escaped(g.title())
+		if !slices.ContainsFunc(g.results, isNotable) {
+			passed++
+			continue
+		}
 		for _, r := range g.results {
-			writer.AppendRow(table.Row{
-				title, escaped(r.Seed()), lastedOf(r), verdictsCell(r, colour), escaped(r.missing()),
-			})
+			writer.AppendRow(table.Row{title, escaped(r.Seed()), verdictsCell(r, colour)})
 			title = ""
 		}
+		listed = append(listed, g.results...)
 	}
-	return writer.Render() + "\n" + legendOf(results)
+	if len(listed) == 0 {
+		return ""
+	}
+	out := writer.Render() + "\n" + legendOf(listed)
+	if passed > 0 {
+		out += "Every check holds in " + words.Counted(passed, "other scenario") + ".\n"
+	}
+	return out
 }
 
 // verdictsWidth limits the column of verdicts, so that the table fits a terminal.
-const verdictsWidth = 49
+const verdictsWidth = 80
 
 // verdictsCell counts the properties that hold as expected, and has a line for each other verdict.
 func verdictsCell(r Result, colour bool) string {

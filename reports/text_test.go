@@ -24,7 +24,7 @@ func TestNoFileHasCharactersThatHideOrReorderText(t *testing.T) {
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
 	require.NoError(t, WriteRun(t.Context(), folders[0]))
-	require.NoError(t, WriteIndex(t.Context(), out, folders))
+	require.NoError(t, WriteIndex(out, folders))
 	var junit, summary strings.Builder
 	require.NoError(t, WriteJUnit(&junit, folders))
 	require.NoError(t, WriteMarkdown(&summary, results, out, "https://ci/"+hiding))

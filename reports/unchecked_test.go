@@ -36,7 +36,7 @@ func TestEveryReportSaysThatNoPropertyWasChecked(t *testing.T) {
 			return err
 		},
 		"index": func(w *strings.Builder, of []Result) error {
-			if err := WriteIndex(t.Context(), out, folders[:len(of)]); err != nil {
+			if err := WriteIndex(out, folders[:len(of)]); err != nil {
 				return err
 			}
 			page, err := os.ReadFile(filepath.Join(out, "index.html"))

@@ -134,7 +134,9 @@ func (s Scenario) Undecidable(on System) (all []run.Omission) {
 		return all
 	}
 	if why := s.briefFault(); why != "" && s.Load.SteadyCalls.Interval > 0 && s.expects(verdict.Available) {
-		all = append(all, run.Omission{Kind: run.NotChecked, What: "the takeover during a fault", Why: why})
+		all = append(all, run.Omission{
+			Kind: run.NotChecked, What: "whether the other nodes serve a lost node's clients", Why: why,
+		})
 	}
 	if slices.ContainsFunc(s.Plan, s.waitsInVain) {
 		all = append(all, run.Omission{

@@ -53,7 +53,7 @@ func (s Scenario) TimerOmissions(on System) (omitted []run.Omission) {
 			continue
 		default:
 			o.Kind = run.Outlasted
-			o.Why = "the run outlasts it"
+			o.Why = "the run was long enough to show that"
 			o.OfDefault = true
 		}
 		omitted = append(omitted, o)

@@ -47,7 +47,7 @@ func TestEachCellOfAReviewAgreesWithTheHistory(t *testing.T) {
 	out := t.TempDir()
 	require.NoError(t, reports.Table(&screen, results, false))
 	require.NoError(t, reports.WriteMarkdown(&summary, results, out, ""))
-	require.NoError(t, reports.WriteIndex(t.Context(), out, folders))
+	require.NoError(t, reports.WriteIndex(out, folders))
 
 	row := regexp.MustCompile(`(?m)^ *([a-z-]+)((?: +[✓✗?]? ?≥?[\d.]+ m?s(?: \(limit [^)]*\))?)+)$`)
 	cell := regexp.MustCompile(`([✓✗?]?) ?≥?([\d.]+ m?s)(?: \(limit [^)]*\))?`)

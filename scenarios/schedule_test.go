@@ -16,7 +16,7 @@ import (
 
 func TestAFileLastsUntilTheSteadyCallsHaveShownItsRecovery(t *testing.T) {
 	const cut = "15s isolate, on: [leader]"
-	const brief = "the takeover during a fault"
+	const brief = "whether the other nodes serve a lost node's clients"
 	for _, c := range []struct {
 		file      string
 		lasts     float64

@@ -58,7 +58,7 @@ func recountViews(t *testing.T, folder run.Folder) {
 	require.NoError(t, reports.Table(&screen, []reports.Result{result}, false))
 	require.NoError(t, reports.WriteRun(t.Context(), folder))
 	out := run.Folder(t.TempDir())
-	require.NoError(t, reports.WriteIndex(t.Context(), string(out), []run.Folder{folder}))
+	require.NoError(t, reports.WriteIndex(string(out), []run.Folder{folder}))
 	v := views{t, r, result.Figures.Paths, result.Figures.Account.Harms}
 	page := readPage(t, folder.Path(run.ReportFile))
 	cells := v.checkPage(page)

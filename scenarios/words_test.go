@@ -77,7 +77,7 @@ func TestScreensAndPagesUseTheReadersWords(t *testing.T) {
 	require.NoError(t, err)
 	show("the table", func(w *strings.Builder) error { return reports.Table(w, all, false) })
 	show("the summary", func(w *strings.Builder) error { return reports.WriteMarkdown(w, all, out, "") })
-	require.NoError(t, reports.WriteIndex(t.Context(), out, folders))
+	require.NoError(t, reports.WriteIndex(out, folders))
 	showPage("the index", filepath.Join(out, reports.IndexFile))
 
 	screens := ""

@@ -8,7 +8,7 @@ import (
 
 const varyHelp = `--vary runs the scenario with each value of a field, such as cluster.nodes or plan[1].at, or of a server's setting.
 A second --vary gives all combinations. One table then shows which values meet the scenario's objectives, and the index
-page plots them (see docs/reference/scenarios.md). A recommendation needs --seeds 8. Finished runs are reused. The exit
+page shows them (see docs/reference/scenarios.md). A recommendation needs --seeds 8. Finished runs are reused. The exit
 code covers all values.`
 
 // varyFlag adds --vary.

@@ -38,7 +38,7 @@ func regd(t *testing.T, edits ...edit) string {
 func TestACorrectRegistryOnRaftAndBoltPasses(t *testing.T) {
 	said := withCode(t, exit.OK, "simulate", "torn-write", "power-cut", "lying-disk", "snapshot-installed",
 		"clock-skew", "--system", regd(t), "--out", t.TempDir())
-	require.Contains(t, said, "5 runs, every verdict as expected;")
+	require.Contains(t, said, "5 runs, every verdict as expected\n")
 }
 
 func TestMistakesInThatRegistryFailWithEverySeed(t *testing.T) {

@@ -178,7 +178,7 @@ func newSimulateCommand() *cobra.Command {
 	flags.BoolVar(&alone, "alone", false, "simulate every run from its start, even if several begin identically")
 	flags.BoolVar(&r.Checkpoints, "checkpoints", false, "save checkpoints for muster replay and fork")
 	flags.BoolVar(&f.spec.Production, "production", false,
-		"run built-in scenarios with production values instead of harsh settings, as your own files are")
+		"run built-in scenarios with production values, like your files, instead of settings that provoke bugs")
 	flags.BoolVar(&probe, "failover-probe", false, "measure failover with steady writes, as --against does")
 	f.addAgainst(command)
 	completeFlag(command, "trace", levels()...)

@@ -131,7 +131,7 @@ func TestSystemFileWithEachCommand(t *testing.T) {
 		"--scenario", "silent-clients", "--out", compared)
 	page, err := os.ReadFile(filepath.Join(compared, reports.ConformanceFile))
 	require.NoError(t, err)
-	require.Regexp(t, `(?s)<h2>phonebook.*none violated.*<h2>loner.*guarantees violated.*Failover times`, string(page))
+	require.Regexp(t, `(?s)<h2>phonebook.*none violated.*<h2>loner.*guarantees violated`, string(page))
 
 	// A finished run is not kept once the file starts its nodes differently.
 	require.NoError(t, os.Rename(phonebook(t, "name: loner"), wrong))

@@ -93,7 +93,7 @@ func sweepWithoutRuns(b *testing.B, sample reports.Result, seeds int, pace time.
 		var digest reports.Digest
 		require.NoError(b, json.Unmarshal(r.Content, &digest))
 		if sum.Add(digest); time.Since(written) > reports.SweepRefresh || sum.Runs == seeds {
-			require.NoError(b, sum.Write(ctx, out, "", nil))
+			require.NoError(b, sum.Write(out, "", nil))
 			written = time.Now()
 		}
 		return true

@@ -11,7 +11,7 @@ var library = &registries.Library{Name: "Spring's Eureka client", Read: model.Re
 
 func clientOptions(load model.Load) []registries.LibraryOption {
 	return []registries.LibraryOption{
-		{Name: "look-ups", Value: "requests", Default: "the client's cache", OfLookUps: true},
+		{Name: "lists", Value: "requests", Default: "the client's cache", OfLookUps: true},
 		{Name: "registry-fetch-interval-seconds", Value: "1", Default: "30", OfWatches: true},
 		{Name: "load.timeout", Value: load.Timeout.String(), Default: "3m0s"},
 		{Name: "load.heartbeat_interval", Value: load.BeatInterval.String(), Default: "30s"},

@@ -30,7 +30,7 @@ func SDK(protocol model.Protocol) Client {
 func clientOptions(load model.Load) []registries.LibraryOption {
 	sdk := SDK(load.Protocol)
 	options := []registries.LibraryOption{
-		{Name: "look-ups", Value: "requests", Default: "the client's cache", OfLookUps: true},
+		{Name: "lists", Value: "requests", Default: "the client's cache", OfLookUps: true},
 		{Name: "load.heartbeat_interval", Value: load.BeatInterval.String(), Default: "5s"},
 		{Name: "load.timeout", Value: load.Timeout.String(), Default: sdk.Timeout.String()},
 	}

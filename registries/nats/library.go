@@ -11,7 +11,7 @@ var library = &registries.Library{Name: "nats.go", Read: model.ReadLocal, Option
 
 func clientOptions(load model.Load) []registries.LibraryOption {
 	return []registries.LibraryOption{
-		{Name: "look-ups", Value: "direct gets, which need no leader,", Default: "consumers", OfLookUps: true},
+		{Name: "lists", Value: "direct gets, which need no leader,", Default: "consumers", OfLookUps: true},
 		{Name: "AllowReconnect", Value: "false", Default: "true"},
 		{Name: "PingInterval", Value: "10s", Default: "2m0s"},
 		{Name: "MaxPingsOut", Value: "1", Default: "2"},

@@ -22,26 +22,6 @@ type Sample struct {
 // Median returns the median of the values, or NaN if there are none.
 func (s Sample) Median() float64 { return stats.Median(s.Values) }
 
-// Cumulative plots the empirical distribution function of each sample.
-func Cumulative(name, title, caption, unit string, samples []Sample) Picture {
-	p := newPanel("cumulative share of runs", 220, 0, rangeOf(samples))
-	p.plot.X.Label.Text = unit
-	p.plot.X.Tick.Marker = ticker(roundTicks)
-	p.plot.Y.Min, p.plot.Y.Max = 0, 103
-	p.plot.Y.Tick.Marker = ticker(percents)
-	p.add(gridlines{horizontal: true, vertical: true})
-	for i, s := range samples {
-		sorted := slices.Sorted(slices.Values(s.Values))
-		points := []point{{0, 0}}
-		for j, v := range sorted {
-			points = append(points, point{v, 100 * float64(j+1) / float64(len(sorted))})
-		}
-		p.add(steps{points, p.plot.X.Max, nodeHue(i), 1.8})
-		p.legend = append(p.legend, entry{fmt.Sprintf("%s (%d)", s.Name, len(s.Values)), nodeHue(i), line})
-	}
-	return render(name, title, caption, nil, p)
-}
-
 // Strip shows every value of each sample as a mark in the sample's own row, and the median as a line. The value +Inf
 // stands for an outage that never ended.
 func Strip(name, title, caption, unit string, samples []Sample) Picture {

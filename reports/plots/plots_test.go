@@ -71,7 +71,6 @@ func TestPicturesAreWellFormed(t *testing.T) {
 			{Kind: "writes", Seconds: []Second{{At: time.Second, OK: 1, Fail: 2, Unknown: 3}, {At: 2 * time.Second}},
 				Outages: []Outage{{time.Second, 2 * time.Second}}},
 		}),
-		Cumulative("c", "t", "c", "seconds", []Sample{{"a", []float64{3, 1, 2}}, {"b", []float64{0}}}),
 		Strip("s", "t", "c", "seconds", []Sample{{"a", []float64{3, 1, 2}}, {"b", []float64{0}}}),
 	} {
 		requireWellFormed(t, p)

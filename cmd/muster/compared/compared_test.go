@@ -10,7 +10,6 @@ import (
 
 	"muster/checker"
 	"muster/checker/account"
-	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -65,18 +64,18 @@ func TestMeasure(t *testing.T) {
 	require.NoError(t, checker.WriteVerdicts(folder, []verdict.Verdict{
 		{Property: verdict.Durable, Outcome: verdict.Holds},
 	}))
-	removed := 17_000.0
+	dead := verdict.Impact{Name: "dead_listed", Value: 17_000, Unit: "ms"}
 	in, _, err := checker.ReadInput(folder)
 	require.NoError(t, err)
 	figures := checker.Measure(in)
-	figures.Expiries = []measure.ExpiryFigures{{Node: "n1", Removed: &removed}}
-	figures.Missing = []measure.MissingFigures{{Node: "n1", Instances: 2, Longest: 3100}}
+	figures.Impacts = []verdict.Impact{dead}
+	figures.Account.Harms = []account.Harm{{Kind: "missing", Count: 2, Length: 3100 * time.Millisecond}}
 	require.NoError(t, checker.WriteFigures(folder, figures))
 	outage, err := Measure(folder)
 	require.NoError(t, err)
 	require.Equal(t, Outage{
 		Registering: []time.Duration{4 * time.Second}, Reading: []time.Duration{0, 1500 * time.Millisecond},
-		Dead: []time.Duration{17 * time.Second}, Missing: 2, MissingTime: 3100 * time.Millisecond,
+		Dead: dead, Missing: 2, MissingTime: 3100 * time.Millisecond,
 		Lost: verdict.Holds, Back: 1, Reads: 5,
 	}, outage)
 
@@ -89,7 +88,7 @@ func TestMeasure(t *testing.T) {
 	}))
 	require.Contains(t, page.String(),
 		"| etcd 3.6.16 | 4.0 s, at worst 4.0 s | 0.0 s, at worst 1.5 s | "+
-			"17.0 s, at worst 17.0 s | 2 for 3.1 s | nothing | 1 of 5 | 1 | "+
+			"17.0 s | 2 for 3.1 s | nothing | 1 of 5 | 1 | "+
 			"`muster live leader-killed --seed 1` |")
 	require.Contains(t, page.String(), "| silent | – | – | – | none | – |")
 	require.NotContains(t, page.String(), "not measured")
@@ -154,39 +153,6 @@ func TestQuestions(t *testing.T) {
 	}
 }
 
-// A registry that never drops the dead, or brings them back, does not look like one that was not measured.
-func TestTheDeadThatStayOrReturn(t *testing.T) {
-	for lists, want := range map[string]string{ // a second each: x lists the instance, r is its client's return
-		"x===":  "still listed at the end, after 4.0 s", // = is a poll of another service
-		"xx..":  nothing,
-		".x..":  nothing,
-		"xxxx":  "still listed at the end, after 4.0 s",
-		"x.x.":  "1 came back",
-		"x.rxx": nothing,
-	} {
-		records := append(operation("a", 1, model.Register, 0, 0.5, model.OK, "a-1"),
-			model.Record{T: time.Second, Client: "a", Phase: model.Event, Call: model.ClientSilent})
-		for i, mark := range lists {
-			list := operation("observer", int64(i+1), model.Query, float64(i+2), float64(i+2), model.OK, "a-1")
-			list[0].Call, list[1].Call = model.Observe, model.Observe
-			switch mark {
-			case '.':
-				list[1].Instances = nil
-			case '=':
-				list[1].Instances, list[1].Unchanged = nil, []model.Service{list[0].Service}
-				list[0].Service.Name = "other"
-			case 'r':
-				list = []model.Record{{T: list[0].T, Client: "a", Phase: model.Event, Call: model.ClientResumed}}
-			}
-			records = append(records, list...)
-		}
-		history := model.History{Records: records}
-		var outage Outage
-		outage.Lingered, outage.Returned = afterDeath(history, history.Operations())
-		require.Equal(t, want, Row{Outages: []Outage{outage}}.Cells()[2], lists)
-	}
-}
-
 func TestAnOutageThatNeverEndedHasNoLength(t *testing.T) {
 	measured := func(neverRecovered bool) Outage {
 		waits := account.Waits{Longest: []time.Duration{2 * time.Second, 5 * time.Second}}
@@ -203,4 +169,10 @@ func TestAnOutageThatNeverEndedHasNoLength(t *testing.T) {
 	} {
 		require.Equal(t, want, Row{Outages: outages}.Cells()[0])
 	}
+}
+
+// A registry that never drops the dead does not look like one that does.
+func TestTheDeadThatStay(t *testing.T) {
+	stays := Outage{Dead: verdict.Impact{Value: 4000, AtLeast: true}}
+	require.Equal(t, "at least 4.0 s", Row{Outages: []Outage{stays}}.Cells()[2])
 }

@@ -20,15 +20,9 @@ type Outage struct {
 	// Registering and Reading hold each client's longest period of unsuccessful attempts, in ascending order. A client
 	// without such a period has 0. A period that never ended is 1e12 ms, as in measure.Figure.
 	Registering, Reading []time.Duration
-	// Dead holds the times from a dead client's last sign of life to the removal of its instance, in ascending order.
-	// It has an entry for each node that was seen to remove it.
-	Dead []time.Duration
-	// Lingered is the longest time from a client's death to a node's final list that still had its instance, or 0.
-	Lingered time.Duration
-	// Returned counts the dead clients' instances that a node dropped and then listed again.
-	Returned int
-	// Missing is the largest number of live instances that one node failed to list, and MissingTime the longest such
-	// gap.
+	// Dead is the figure dead_listed.
+	Dead verdict.Impact
+	// Missing and MissingTime are the instances and the length of the worst harm in which live instances were missing.
 	Missing     int
 	MissingTime time.Duration
 	// Lost is the outcome of verdict.Durable; empty if it was not judged.
@@ -60,22 +54,21 @@ func Measure(folder run.Folder) (Outage, error) {
 	history.Records = slices.DeleteFunc(history.Records, func(r model.Record) bool {
 		return r.Service.IsSteady()
 	})
-	operations := history.Operations()
 	outage := Outage{
 		Registering: longestWaits(figures.Account.WaitsOf(facts.EphemeralWrite)),
 		Reading:     longestWaits(figures.Account.WaitsOf(facts.EphemeralRead)),
 	}
-	outage.Lingered, outage.Returned = afterDeath(history, operations)
-	outage.Back, outage.Reads = nonMonotonicReads(operations)
-	for _, expiry := range figures.Expiries {
-		if expiry.Removed != nil {
-			outage.Dead = append(outage.Dead, milliseconds(*expiry.Removed))
+	outage.Back, outage.Reads = nonMonotonicReads(history.Operations())
+	for _, impact := range figures.Impacts {
+		if impact.Name == "dead_listed" {
+			outage.Dead = impact
 		}
 	}
-	slices.Sort(outage.Dead)
-	for _, node := range figures.Missing {
-		outage.Missing = max(outage.Missing, node.Instances)
-		outage.MissingTime = max(outage.MissingTime, milliseconds(node.Longest))
+	for _, harm := range figures.Account.Harms {
+		if harm.Kind == "missing" && harm.Length > outage.MissingTime {
+			outage.Missing = harm.Count
+			outage.MissingTime = harm.Length
+		}
 	}
 	for _, v := range verdicts {
 		if v.Property == verdict.Durable {
@@ -84,8 +77,6 @@ func Measure(folder run.Folder) (Outage, error) {
 	}
 	return outage, nil
 }
-
-func milliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
 // longestWaits returns each client's longest outage, in ascending order.
 func longestWaits(w account.Waits) []time.Duration {

@@ -1,7 +1,6 @@
 package compared
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -111,8 +110,8 @@ func Columns() []string {
 func Legend() []string {
 	return []string{
 		"Could not register, could not read: a client's longest period of failed attempts, for the median client and " +
-			"the worst one. Dead instances listed: how long after their last sign of life. Live instances " +
-			"missing: how many a node did not list, and the longest such gap. Writes lost or stale: a list " +
+			"the worst one. Dead instances listed: the longest time after their last sign of life. " +
+			"Live instances missing: the longest gap, and how many it concerned. Writes lost or stale: a list " +
 			"lacked an acknowledged persistent write for longer than the faults explain. Non-monotonic reads: a " +
 			"client read older data than it had read before.",
 		"Figures are medians over the runs, with the range in brackets. " + nothing +
@@ -202,22 +201,20 @@ func clients(outages []Outage, of func(Outage) []time.Duration) string {
 
 func dead(outages []Outage) string {
 	var all []time.Duration
-	var lingered time.Duration
-	returned := 0
+	stays := false
 	for _, o := range outages {
-		all, lingered, returned = append(all, o.Dead...), max(lingered, o.Lingered), returned+o.Returned
+		if o.Dead.Value > 0 {
+			all = append(all, time.Duration(o.Dead.Value*float64(time.Millisecond)))
+			stays = stays || o.Dead.AtLeast
+		}
 	}
-	var parts []string
-	if len(all) > 0 {
-		parts = append(parts, words.Tenths(stats.LowerMedian(all))+", at worst "+words.Tenths(slices.Max(all)))
+	switch {
+	case len(all) == 0:
+		return nothing
+	case stays:
+		return "at least " + spread(all)
 	}
-	if returned > 0 {
-		parts = append(parts, fmt.Sprintf("%d came back", returned))
-	}
-	if lingered > 0 {
-		parts = append(parts, "still listed at the end, after "+words.Tenths(lingered))
-	}
-	return cmp.Or(strings.Join(parts, "; "), nothing)
+	return spread(all)
 }
 
 func missing(outages []Outage) string {

@@ -175,8 +175,7 @@ func (r *report) save(ctx context.Context, finding explore.Finding, folder run.F
 // showFailures prints the saved failures. They end the output.
 func (r *report) showFailures() {
 	for _, failure := range r.saved {
-		fmt.Fprint(r.Stdout, "\n", failure.details)
-		fmt.Fprint(r.Stdout, failure.Screen(failure.title, failure.bugs, failure.note))
+		fmt.Fprint(r.Stdout, "\n", failure.Screen(failure.title, failure.bugs, failure.note), failure.details)
 	}
 }
 

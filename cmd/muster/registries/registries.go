@@ -141,7 +141,7 @@ func (c Comparison) Run(ctx context.Context) error {
 		return errors.Join(append(failed, fmt.Errorf("%s holds no runs to compare", c.Out))...)
 	}
 	failed = append(failed, compared.Write(c.Stdout, rows), pageOf(rows).Write(run.Folder(c.Out), PageFile))
-	failed = append(failed, simulate.WriteConformance(c.Out, systems))
+	failed = append(failed, reports.WriteConformance(c.Out, systems))
 	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, reports.ConformanceFile))
 	fmt.Fprintln(c.Stderr, filepath.Join(c.Out, PageFile))
 	if len(published) > 0 {

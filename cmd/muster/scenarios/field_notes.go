@@ -120,8 +120,8 @@ var notes = withObjectives(map[string]note{
 		says: "Conditions that must occur at least once for `exercised` to hold."},
 	"tolerances": {values: spelled(verdict.Tolerances()...),
 		says: "Replaces the weaknesses that checkers excuse in this system. `[]` excuses nothing."},
-	"harsh": {says: "Written by muster: the scenario has got [harsh settings](scenarios.md#harsh-settings), so its " +
-		"small sizes move no bound."},
+	"harsh": {says: "Written by muster: the scenario has [settings that provoke bugs](scenarios.md#harsh-settings), " +
+		"so its small sizes move no bound."},
 	"granted": {says: "The [tolerances that follow from settings](tolerances.md#tolerances-of-settings). muster " +
 		"sets this field, and writes it to the scenarios that it saves."},
 	"granted.tolerances": {values: spelled(verdict.Tolerances()...),
@@ -175,9 +175,9 @@ var notes = withObjectives(map[string]note{
 
 	"load.ephemeral_clients": {usual: "8, if the load names no clients that register",
 		says: "Clients `e1`, `e2`, … Each registers an ephemeral instance and keeps it " +
-			"alive. It also queries, updates, deregisters and registers again."},
+			"alive. It also lists, updates, deregisters and registers again."},
 	"load.persistent_clients": {usual: "4, if the load names no clients that register",
-		says: "Clients `p1`, `p2`, … They write persistent instances and query them."},
+		says: "Clients `p1`, `p2`, … They write persistent instances, and read or list them."},
 	"load.instances_per_client": {usual: "1",
 		says: "The instances of each ephemeral client, each in another service. Over HTTP each has its own " +
 			"heartbeats; over gRPC they share the client's connection. A silence covers them all."},
@@ -204,10 +204,10 @@ var notes = withObjectives(map[string]note{
 			"heartbeats. A client waits for each answer, so few clients cannot reach a high rate; the results say " +
 			"so. At 0, ephemeral clients only register and send heartbeats."},
 	"load.read_share": {usual: "0.5",
-		maximum: 1, says: "The share of the operations that are queries. A load that would " +
+		maximum: 1, says: "The share of the operations that are reads or lists. A load that would " +
 			"rarely write still begins with 12 writes of each kind, and one of its ephemeral clients deregisters."},
 	"load.read_modes": {values: spelled(model.ReadLinearizable, model.ReadLeader, model.ReadLocal),
-		says: "Each look-up uses one of these, at random. `leader` is Consul's default mode, and `local` may be " +
+		says: "Each read or list uses one of these, at random. `leader` is Consul's default mode, and `local` may be " +
 			"stale. With objectives, the default is that of the registry's library. Otherwise it is `linearizable` " +
 			"for persistent services, and `local` for ephemeral ones. `local-reads-linearizable` needs `local`."},
 	"load.ephemeral_read_modes": {values: spelled(model.ReadLinearizable, model.ReadLeader, model.ReadLocal),

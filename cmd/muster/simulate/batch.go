@@ -48,7 +48,7 @@ type Batch struct {
 	IsCatalog bool
 	// MaxFailures, if not 0, is the number of distinct failures after which a whole catalog stops.
 	MaxFailures int
-	// Verbose also prints each verdict with its counts, and the figures that objectives can limit.
+	// Verbose also prints each verdict with its counts, the figures that objectives can limit, and all notes.
 	Verbose bool
 	// Stdout gets the results, and Stderr the progress.
 	Stdout, Stderr io.Writer
@@ -278,27 +278,20 @@ func (b Batch) show(
 	for _, r := range results {
 		folders = append(folders, r.Folder)
 	}
-	var unprinted error
+	code, unprinted := Table(b.Stdout, results, notRun...)
 	if b.Verbose {
-		unprinted = reports.Details(b.Stdout, results)
+		unprinted = cmp.Or(unprinted, reports.Details(b.Stdout, results))
 	}
 	if b.Verbose || !slices.ContainsFunc(results, func(r reports.Result) bool { return !r.AsExpected() }) {
-		// first, so that the output ends with the verdicts
 		unprinted = cmp.Or(unprinted, b.printUnreached(ctx, folders))
 	}
-	code, answers, err := printResults(b.Stdout, results, reports.Varies(results), notRun)
-	if err = cmp.Or(err, WriteOverview(ctx, out, folders), unprinted); err == nil {
-		page := filepath.Join(out, reports.IndexFile)
-		if len(folders) == 1 {
-			page = folders[0].Path(run.ReportFile)
-		}
-		if !reports.OneScreen(results) {
-			fmt.Fprintln(b.Stdout, page)
-		}
-		err = b.writeConformance(out, results, notRun)
+	if err := cmp.Or(WriteOverview(ctx, out, folders), unprinted); err != nil {
+		return code, err
 	}
-	fmt.Fprint(b.Stdout, answers)
-	return code, err
+	if !reports.OneScreen(results) {
+		fmt.Fprintln(b.Stdout, filepath.Join(out, reports.IndexFile))
+	}
+	return code, b.writeConformance(out, results, notRun)
 }
 
 // printUnreached prints the assertions that no run reached. A single run is not expected to reach them all.
@@ -318,43 +311,11 @@ func (b Batch) printUnreached(ctx context.Context, folders []run.Folder) error {
 
 // Table prints the table of verdicts, and returns the exit code for them and for what was not run.
 func Table(w io.Writer, results []reports.Result, notRun ...run.Omission) (code int, err error) {
-	code, _, err = printResults(w, results, false, notRun)
-	return code, err
-}
-
-// printResults is like Table. With whatIf, it prints the table of reports.WhatIf instead, and returns its answers.
-func printResults(
-	w io.Writer, results []reports.Result, whatIf bool, notRun []run.Omission,
-) (code int, answers string, err error) {
-	code = reports.ExitCode(results, notRun...)
-	table, screen := w, terminal.Screen(w)
+	screen := terminal.Screen(w)
 	if screen != nil {
-		table = screen
+		w = screen
 	}
-	if whatIf {
-		answers, err = reports.WhatIf(table, results, screen != nil)
-	} else {
-		err = reports.Table(table, results, screen != nil, notRun...)
-	}
-	if !reports.OneScreen(results) {
-		err = cmp.Or(err, printMissedRates(w, results))
-	}
-	return code, answers, err
-}
-
-// printMissedRates prints a line for each scenario whose clients never reached its rate in some run.
-func printMissedRates(w io.Writer, results []reports.Result) error {
-	said := map[string]bool{}
-	for _, r := range results {
-		title := r.Run.Varied.Title(r.Run.Scenario)
-		if rate := r.Figures.MissedRate; rate != nil && !said[title] {
-			said[title] = true
-			if _, err := fmt.Fprintf(w, "%s seed %s: %v\n", title, r.Seed(), rate); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
+	return reports.ExitCode(results, notRun...), reports.Table(w, results, screen != nil, notRun...)
 }
 
 // unfinishedNote returns a message suffix about the canceled runs that left a folder, or "" if there are none.

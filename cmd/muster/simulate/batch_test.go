@@ -153,7 +153,7 @@ func TestBatchResumesAfterAFullDisk(t *testing.T) {
 	require.NotContains(t, fmt.Sprint(err), "full")
 	require.Contains(t, output, "keeping 2 of 6 runs that this build already finished (--again repeats them)")
 	require.Equal(t, full+4, made, "the finished runs were not repeated")
-	require.Contains(t, output, "\n6 runs, ", "the table has all of them")
+	require.Contains(t, output, "\n6 of 6 runs ", "the table has all of them")
 }
 
 func TestEachRunStopsAtAnInterrupt(t *testing.T) {

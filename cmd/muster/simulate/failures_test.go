@@ -49,7 +49,7 @@ func TestACatalogStopsAfterItsFailuresAndResumes(t *testing.T) {
 	require.True(t, notRun[0].IsGap(), "the folder must not pass once the failure is fixed")
 
 	said, notRun = report(0)
-	require.Contains(t, said, "3 runs, 3 of them not as expected")
+	require.Contains(t, said, "3 of 3 runs not as expected")
 	require.Empty(t, notRun)
 }
 

@@ -71,7 +71,7 @@ func EachRun(ctx context.Context, paths []string, do func(run.Folder) error) err
 func WriteOverview(ctx context.Context, out string, folders []run.Folder) error {
 	refreshOutdated(ctx, out)
 	folders = withEarlier(out, folders)
-	if err := reports.WriteIndex(ctx, out, folders); err != nil {
+	if err := reports.WriteIndex(out, folders); err != nil {
 		return fmt.Errorf("writing the index page: %w", err)
 	}
 	return writeJUnit(out, folders)

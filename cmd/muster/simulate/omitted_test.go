@@ -38,7 +38,7 @@ func TestEveryReportNamesWhatWasLeftOutOnce(t *testing.T) {
 	for _, r := range results {
 		sweep.Add(r.Digest())
 	}
-	require.NoError(t, sweep.Write(t.Context(), swept, "", func(run.Run) run.Folder { return "" }))
+	require.NoError(t, sweep.Write(swept, "", func(run.Run) run.Folder { return "" }))
 
 	page := read(t, string(jobs[1].Folder), run.ReportFile)
 	const names = "alike “replicas are identical”, pushed “subscribers learn of changes”"

@@ -47,11 +47,11 @@ func Check(ctx context.Context, paths []string, knownFile string, verbose bool, 
 	if len(results) == 0 {
 		return failed
 	}
-	if verbose {
-		failed = errors.Join(failed, reports.Details(out, results))
-	}
 	notRun, unread := run.ReadNotRun(paths...)
 	code, err := simulate.Table(out, results, notRun...)
+	if verbose {
+		err = errors.Join(err, reports.Details(out, results))
+	}
 	failed = errors.Join(failed, unread, err, exit.ForGaps(notRun))
 	return exit.With(exit.Worse(code, exit.Code(failed)), failed)
 }

@@ -87,7 +87,7 @@ func TestServeShowsASweep(t *testing.T) {
 	interrupted, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	for _, out := range []string{t.TempDir(), string(bareRuns(t))} {
-		require.NoError(t, (&reports.Sweep{Planned: 9}).Write(t.Context(), out, "", nil))
+		require.NoError(t, (&reports.Sweep{Planned: 9}).Write(out, "", nil))
 		require.NoError(t, Server{Folder: out, Stdout: io.Discard}.Run(interrupted))
 		for _, path := range []string{"/runs/", "/runs/index.html"} {
 			answer := askSite(Handler("", out, t.TempDir(), nil), path, "")

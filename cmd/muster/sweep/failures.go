@@ -44,8 +44,11 @@ func (t *tally) printFailures(ctx context.Context, to io.Writer) {
 				r, r.Omitted = whole, nil
 			}
 		}
-		fmt.Fprintln(to, r.Screen("",
+		fmt.Fprint(to, "\n", r.Screen("",
 			fmt.Sprintf("runs with the same failure, of %d: %s", t.sum.Runs, strings.Join(counts[i], ", "))))
+	}
+	if len(shown) > 0 {
+		fmt.Fprintln(to)
 	}
 	if others > 0 {
 		fmt.Fprintf(to, "%s on the index page.\n",

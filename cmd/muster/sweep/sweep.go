@@ -39,7 +39,7 @@ type Sweep struct {
 	// Queue is an existing queue. Without an address, the sweep starts its own, which accepts workers at Listen.
 	Queue  Queue
 	Listen string
-	// Verbose lists the unreached assertions even after a failure.
+	// Verbose adds all notes, and lists the unreached assertions even after a failure.
 	Verbose bool
 	// Version is muster's, for the message to a worker of another build.
 	Version string
@@ -124,6 +124,7 @@ func (s Sweep) Run(interrupt context.Context) error {
 		return !s.Applications.Any()
 	})
 	t := newTally(s.Stderr, s.Out, len(tasks)*s.Seeds, s.StopAfter)
+	t.isVerbose = s.Verbose
 	t.sum.Known = on.Spec.KnownInSearches() // a scenario may come from a search
 	t.request = source.NewRequest(on.Chosen, on.NotRun...)
 	t.sum.Skip(t.request.WithGaps(on.NotRun))
@@ -143,10 +144,11 @@ func (s Sweep) Run(interrupt context.Context) error {
 	}
 	plan := sweep.Plan{Build: w.build, Groups: together(chosen, tasks), First: s.Seed, Seeds: s.Seeds, Files: files}
 	swept := s.sweep(ctx, plan, w, t)
+	err = t.end(interrupt, s.Stdout, swept)
 	if t.sum.Runs > 0 && (t.sum.Failed == 0 || s.Verbose) {
 		fmt.Fprint(s.Stdout, on.Unreached(ctx, t.reached))
 	}
-	return t.end(interrupt, s.Stdout, swept)
+	return err
 }
 
 // sweep runs a plan, together with the local workers and the progress reports.

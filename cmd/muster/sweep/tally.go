@@ -25,6 +25,8 @@ type tally struct {
 	to        io.Writer
 	out       string
 	stopAfter int
+	// isVerbose adds the notes that change no decision.
+	isVerbose bool
 	// fetch downloads a run's folder into out.
 	fetch func(context.Context, run.Run) (run.Folder, error)
 
@@ -147,7 +149,7 @@ func (t *tally) progress(running bool) string {
 
 // write writes the reports, and fetches the folders that they link to. progress is empty at the end.
 func (t *tally) write(ctx context.Context, progress string) error {
-	return t.sum.Write(ctx, t.out, progress, func(r run.Run) run.Folder {
+	return t.sum.Write(t.out, progress, func(r run.Run) run.Folder {
 		key := runKey{r.Scenario, r.Seed}
 		folder, known := t.folders[key]
 		if known {
@@ -171,11 +173,11 @@ func (t *tally) end(interrupt context.Context, to io.Writer, swept error) error 
 	t.sum.Skip(t.request.Gaps())
 	if t.sum.Runs > 0 {
 		unwritten := t.write(context.WithoutCancel(interrupt), "")
+		fmt.Fprintln(to, t.sum.Headline())
 		t.printFailures(context.WithoutCancel(interrupt), to)
-		for _, line := range t.sum.Omissions() {
+		for _, line := range t.sum.Notes(t.isVerbose) {
 			fmt.Fprint(to, words.Paragraph(line))
 		}
-		fmt.Fprintln(to, t.sum.Headline())
 		if unwritten != nil {
 			swept = errors.Join(swept, unwritten)
 		} else {

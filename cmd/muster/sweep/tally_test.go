@@ -53,15 +53,15 @@ func TestASweepIsSummedUp(t *testing.T) {
 		"fine": {[]sweep.Result{fine}, 0, nil, "1 run, every verdict as expected\n"},
 		"only a new failure stops it": {
 			[]sweep.Result{earlier, fine, lost}, 1, &exit.Error{Code: exit.Unexpected},
-			"calm seed 2: FAILED\n\n  violated  n1 lost 3. Violates " + verdict.Durable.Described() + ".\n\n" +
-				"  runs with the same failure, of 3: durable 2\n  next    muster simulate calm --seed 2\n\n" +
-				"2 of 3 runs not as expected\n",
+			"2 of 3 runs not as expected\n\n" +
+				"calm seed 2: FAILED\n\n  violated  n1 lost 3. Violates " + verdict.Durable.Described() + ".\n\n" +
+				"  runs with the same failure, of 3: durable 2\n  next    muster simulate calm --seed 2\n\n",
 		},
 		"undecided": {
 			[]sweep.Result{fine, sweptResult(t, 2, verdict.Undecided, "too little")}, 0, &exit.Error{Code: exit.Failed},
-			"calm seed 2: UNDECIDED\n\n  undecided  " + verdict.Durable.Described() + ": too little.\n\n" +
-				"  runs with the same failure, of 2: durable 1\n  next    muster simulate calm --seed 2\n\n" +
-				"1 of 2 runs not as expected\n",
+			"1 of 2 runs not as expected\n\n" +
+				"calm seed 2: UNDECIDED\n\n  undecided  " + verdict.Durable.Described() + ": too little.\n\n" +
+				"  runs with the same failure, of 2: durable 1\n  next    muster simulate calm --seed 2\n\n",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -65,7 +65,7 @@ func Compile(ctx context.Context, log io.Writer, built guest.Program) (sim.Progr
 	defer progress.IfSlow(log, fmt.Sprintf("loading the machine code of %s …", built.Name))()
 	program, err := sim.Load(ctx, built)
 	if err != nil {
-		return sim.Program{}, fmt.Errorf("compiling the guest %s: %w", built.Name, err)
+		return sim.Program{}, fmt.Errorf("compiling the program %s: %w", built.Name, err)
 	}
 	return program, nil
 }

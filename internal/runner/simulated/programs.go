@@ -66,7 +66,7 @@ func FindPrograms(ctx context.Context, root string, had []run.Guest) (*Programs,
 	find := func(ctx context.Context, cache, file, name string) (sim.Program, run.Guest, error) {
 		i := slices.IndexFunc(had, func(g run.Guest) bool { return g.Name == name })
 		if i < 0 {
-			return sim.Program{}, run.Guest{}, fmt.Errorf("the run had no guest %s", name)
+			return sim.Program{}, run.Guest{}, fmt.Errorf("the run had no program %s", name)
 		}
 		found, err := guest.Find(cache, file, had[i].SHA256)
 		if err != nil {
@@ -98,7 +98,7 @@ type loader func(context.Context, guest.Program) (sim.Program, error)
 func compile(ctx context.Context, built guest.Program, load loader) (sim.Program, run.Guest, error) {
 	program, err := load(ctx, built)
 	if err != nil {
-		return sim.Program{}, run.Guest{}, fmt.Errorf("compiling the guest %s: %w", built.Name, err)
+		return sim.Program{}, run.Guest{}, fmt.Errorf("compiling the program %s: %w", built.Name, err)
 	}
 	return program, run.Guest{Name: built.Name, SHA256: built.SHA256, Size: built.Size, Asserts: program.Asserts()}, nil
 }

@@ -72,7 +72,7 @@ type Replayer struct {
 }
 
 // ErrOtherBuild means that a run used different builds of the guests.
-var ErrOtherBuild = errors.New("the run used a different build of the guest")
+var ErrOtherBuild = errors.New("the run used a different build of the program")
 
 // NewReplayer returns a Replayer for the run in folder. The error wraps ErrOtherBuild if the run used other programs.
 func NewReplayer(programs *Programs, folder run.Folder) (*Replayer, error) {

@@ -189,7 +189,7 @@ func TestInvalidVisits(t *testing.T) {
 	require.NoError(t, original.Folder().WriteJSON(run.RunFile, r))
 	_, err = simulated.NewReplayer(programs, original.Folder())
 	require.ErrorIs(t, err, simulated.ErrOtherBuild)
-	require.ErrorContains(t, err, "a different build of the guest workload")
+	require.ErrorContains(t, err, "a different build of the program workload")
 	require.NotContains(t, err.Error(), "recorded it")
 
 	r.Versions["muster"] = "v0.1.0"

@@ -163,5 +163,6 @@ func describeHarshSettings(s scenarios.Scenario) []run.Omission {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []run.Omission{{Kind: run.Applied, What: "harsh settings", Why: words.ListOf(parts), OfDefault: true}}
+	const what = "settings that provoke bugs"
+	return []run.Omission{{Kind: run.Applied, What: what, Why: words.ListOf(parts), OfDefault: true}}
 }

@@ -29,7 +29,7 @@ func TestBuiltInScenariosGetHarshSettingsAndKeepTheirBounds(t *testing.T) {
 	require.Positive(t, s.Load.Variety.Rivals)
 	require.Equal(t, 50*time.Millisecond, s.Cluster.UnevenLinks)
 	require.Contains(t, omitted, run.Omission{
-		Kind: run.Applied, What: "harsh settings", OfDefault: true,
+		Kind: run.Applied, What: "settings that provoke bugs", OfDefault: true,
 		Why: "the strict disk, the smallest sizes, rival writers, clients that differ and uneven links",
 	})
 	original := found(t, "leader-isolated")

@@ -122,8 +122,8 @@ func unusedReads(d system.Description, written scenarios.Scenario, fitted model.
 	add := func(field string, asked, used []model.ReadMode) {
 		isUsed := func(mode model.ReadMode) bool { return slices.Contains(used, mode) }
 		if unused := slices.DeleteFunc(slices.Clone(asked), isUsed); len(unused) > 0 {
-			why := "these look-ups are " + joinModes(used) + ", because " + d.Server.Name + " offers no " +
-				joinModes(unused) + " reads for them"
+			why := "these calls use the mode " + joinModes(used) + ", because " + d.Server.Name +
+				" offers no " + joinModes(unused) + " mode for them"
 			all = append(all, run.Omission{Kind: run.NotApplied, What: field, Why: why})
 		}
 	}
@@ -155,7 +155,8 @@ func changedOptions(d system.Description, s scenarios.Scenario) (all []run.Omiss
 	}
 	add := func(o registries.LibraryOption, why string) {
 		if o.Value != o.Default {
-			all = append(all, run.Omission{Kind: run.Changed, What: describeOption(o), Why: why, OfDefault: true})
+			isDetail := o.Name != fieldReadModes // stale answers make a met objective weaker than it looks
+			all = append(all, run.Omission{Kind: run.Changed, What: describeOption(o), Why: why, OfDefault: isDetail})
 		}
 	}
 	load := s.Load
@@ -163,7 +164,7 @@ func changedOptions(d system.Description, s scenarios.Scenario) (all []run.Omiss
 	if len(used) > 0 && !d.Can.SpeakNacos {
 		why := "the library's default"
 		if slices.Contains(used, model.ReadLocal) {
-			why += "; local reads need no quorum, and may be stale"
+			why += "; the mode local needs no quorum, and may be stale"
 		}
 		usual := string(defaultRead(d))
 		add(registries.LibraryOption{Name: fieldReadModes, Value: joinModes(used), Default: usual}, why)

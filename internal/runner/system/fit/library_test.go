@@ -72,7 +72,7 @@ func TestReadModesFollowTheLibraryAndTheFile(t *testing.T) {
 		},
 		"the node": {text: withObjectives, modes: "[local], persistent [linearizable]"},
 		"the node's ephemeral services": {
-			text: onlyEphemeral, modes: "[local], persistent [linearizable]", notApplied: "these look-ups are local",
+			text: onlyEphemeral, modes: "[local], persistent [linearizable]", notApplied: "these calls use the mode local",
 		},
 		"nats": {
 			spec: Spec{Registry: "nats"}, text: withObjectives + onlyEphemeral, modes: "[local], persistent [local]",
@@ -141,8 +141,8 @@ func TestOnlyOptionsThatDifferAreNamed(t *testing.T) {
 		{"consul", "subscribers: 0", "WaitTime", false},
 		{"consul", "", "AllowStale", false},
 		{"consul", "read_modes: [local]", "AllowStale=true instead of false", true},
-		{"nats", "", "look-ups=direct gets", true},
-		{"nats", "read_share: 0", "look-ups", false},
+		{"nats", "", "lists=direct gets", true},
+		{"nats", "read_share: 0", "lists=", false},
 	} {
 		_, omitted := tuned(t, Spec{Registry: c.registry}, withObjectives+"load: {"+c.load+"}")
 		assert.Equal(t, c.isNamed, strings.Contains(named(omitted, run.Changed), c.option), c)

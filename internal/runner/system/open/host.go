@@ -49,7 +49,7 @@ func keepRunnable(spec source.Resolved, host fit.Host, all *fit.Selection, mayDr
 			printSkippedFaults(log, s.Name, skipped)
 			if title := s.Varied.Title(s.Name); len(skipped) > 0 {
 				why := fmt.Sprintf("%s cannot be injected: %s", skipped[0].What, skipped[0].Why)
-				untested := run.Omission{Kind: run.NotChecked, What: "the claim of " + s.Name, Why: why}
+				untested := run.Omission{Kind: run.NotChecked, What: "what " + s.Name + " is meant to show", Why: why}
 				all.Omitted[title] = append(all.Omitted[title], untested)
 			}
 		}

@@ -20,5 +20,5 @@ func TestALiveRunThatSkipsAFaultDoesNotJudgeItsClaim(t *testing.T) {
 	fitted, err := fit.All(spec.Description, []scenarios.Scenario{s})
 	require.NoError(t, err)
 	require.NoError(t, keepRunnable(spec, fit.Host{}, &fitted, false, io.Discard))
-	require.Contains(t, fmt.Sprint(fitted.Omitted), "the claim of far-leader clogged-link cannot be injected")
+	require.Contains(t, fmt.Sprint(fitted.Omitted), "what far-leader is meant to show clogged-link cannot be injected")
 }
