@@ -185,7 +185,8 @@ func TestTheSummaryBeginsWithTheJobsResultAndItsCause(t *testing.T) {
 	for codes, want := range map[string][]string{
 		"A=2 S=0 B=1 W=0": {
 			"status 1", "## muster: failed. Against the baseline: code 1", "### regression",
-			"### Against the base: code 2", "#### difference", "### Scenarios: code 0", fold, "#### table", "</details>",
+			"### Against the base: code 2", "#### difference",
+			"### Scenarios: code 0", fold, "#### table", "</details>",
 		},
 		"A=0 S=0 B=0 W=0": {
 			"status 0", "## muster: passed. Against the base: code 0", "### difference",

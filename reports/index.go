@@ -45,7 +45,8 @@ func (p indexPage) write(out string) error {
 type indexPage struct {
 	Headline, Mood string
 	// Report is the link to the report of the only run, or "".
-	Report string
+	Report  string
+	IsSweep bool
 	// Progress is empty unless a sweep lacks runs. Refresh is in seconds, and zero once the sweep has ended.
 	Progress string
 	Refresh  float64

@@ -31,7 +31,7 @@ func (s *Sweep) Write(out, progress string, folderOf func(run.Run) run.Folder) e
 }
 
 func (s *Sweep) page(progress string, folderOf func(run.Run) run.Folder) indexPage {
-	p := indexPage{Notes: s.notes()}
+	p := indexPage{IsSweep: true, Notes: s.notes()}
 	p.Headline, p.Mood = s.count.headline()
 	if progress != "" {
 		p.Progress, p.Refresh = "Running: "+progress+".", SweepRefresh.Seconds()

@@ -123,7 +123,7 @@ func unusedReads(d system.Description, written scenarios.Scenario, fitted model.
 		isUsed := func(mode model.ReadMode) bool { return slices.Contains(used, mode) }
 		if unused := slices.DeleteFunc(slices.Clone(asked), isUsed); len(unused) > 0 {
 			why := "these calls use the mode " + joinModes(used) + ", because " + d.Server.Name +
-				" offers no " + joinModes(unused) + " mode for them"
+				" offers no " + joinModes(unused) + " reads for them"
 			all = append(all, run.Omission{Kind: run.NotApplied, What: field, Why: why})
 		}
 	}

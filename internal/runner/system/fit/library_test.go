@@ -72,7 +72,8 @@ func TestReadModesFollowTheLibraryAndTheFile(t *testing.T) {
 		},
 		"the node": {text: withObjectives, modes: "[local], persistent [linearizable]"},
 		"the node's ephemeral services": {
-			text: onlyEphemeral, modes: "[local], persistent [linearizable]", notApplied: "these calls use the mode local",
+			text: onlyEphemeral, modes: "[local], persistent [linearizable]",
+			notApplied: "these calls use the mode local",
 		},
 		"nats": {
 			spec: Spec{Registry: "nats"}, text: withObjectives + onlyEphemeral, modes: "[local], persistent [local]",
