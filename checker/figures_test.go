@@ -183,8 +183,8 @@ func TestFiguresAreStable(t *testing.T) {
 		{Name: "convergence_ms", Value: 6500, Unit: "ms", LowerIsBetter: true},
 		{Name: "expiry_unhealthy_max_ms", Value: 6500, Unit: "ms", LowerIsBetter: true},
 		{Name: "expiry_removed_max_ms", Value: 6250, Unit: "ms", LowerIsBetter: true},
-	}, figures.Values())
-	require.Empty(t, measure.Figures{}.Values())
+	}, figures.Values)
+	require.Empty(t, measure.Figures{}.Values)
 }
 
 func TestFiguresOfThePartitionsSides(t *testing.T) {

@@ -28,9 +28,9 @@ func (g guarantee) Property() verdict.Property { return g.property }
 
 func (g guarantee) Check(ctx context.Context, in Input) verdict.Verdict {
 	indexed := in.indexed()
-	v := incident.Complete(g.check(ctx, indexed))
-	measure.SetLengths(indexed, v)
-	return v
+	verdicts := []verdict.Verdict{incident.Complete(g.check(ctx, indexed))}
+	settle(indexed, verdicts)
+	return verdicts[0]
 }
 
 // Judge runs the checkers of the expected properties, in the order of Properties. Zero bounds mean the defaults, and
@@ -89,7 +89,6 @@ func judge(
 			outcome = verdict.Holds
 		}
 		v := checkCounting(ctx, checker, in, strict)
-		measure.SetLengths(in, v)
 		if in.Run.Interrupted != "" && v.Outcome == verdict.Holds {
 			v = conclude.Undecided(v, verdict.CauseInterrupted, "the run was interrupted; until then, %s",
 				v.Reason)
@@ -124,6 +123,7 @@ func judge(
 	verdicts = slices.Concat(verdicts, unnamed, limits)
 	addPrecedents(in, verdicts)
 	incident.MarkKnown(in, verdicts)
+	settle(in, verdicts)
 	for i, v := range verdicts {
 		verdicts[i] = exercise.WithoutOverload(in, v)
 	}
@@ -135,7 +135,6 @@ func judge(
 // quotes. Every command prints these sentences within its own lines.
 func inSingleLines(v verdict.Verdict) verdict.Verdict {
 	v.Reason, v.Unchecked = words.OneLine(v.Reason), words.OneLine(v.Unchecked)
-	v.Unjudged = words.OneLine(v.Unjudged)
 	for i := range v.Evidence {
 		v.Evidence[i].Text = words.OneLine(v.Evidence[i].Text)
 	}

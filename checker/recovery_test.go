@@ -45,7 +45,7 @@ func TestOutagesThatNeverEnd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			figures := Measure(c.sketch.input())
 			never := map[string]bool{}
-			for _, f := range figures.Values() {
+			for _, f := range figures.Values {
 				never[f.Name] = IsNever(f.Value)
 			}
 			assert.Equal(t, c.cluster, never["failover_ms"])

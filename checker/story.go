@@ -7,6 +7,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/incident"
+	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
 	"muster/checker/measure"
 	"muster/checker/story"
@@ -32,7 +33,7 @@ func addPrecedents(in history.Input, verdicts []verdict.Verdict) {
 	}
 	precedents := story.NewPrecedents(story.Input{
 		Run: in.Run, Plan: in.Plan, Events: in.Events, Delays: in.Delays, Bounds: storyBounds(in.Bounds),
-		End: in.End(), Operations: in.Operations(), Routine: in.Routine(), Vacancies: measure.LeaderlessPeriods(in),
+		End: in.End(), Operations: in.Operations(), Routine: in.Routine(), Vacancies: lapse.Vacancies(in),
 	})
 	for n, v := range verdicts {
 		for m, i := range v.Incidents {

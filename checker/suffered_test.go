@@ -70,5 +70,5 @@ func TestFirstElection(t *testing.T) {
 		s.logs(float64(i+1), "n1", run.EventRaftState, map[string]any{"state": state})
 	}
 	require.Equal(t, []measure.Figure{{Name: "first_election_ms", Value: 2000, Unit: "ms", LowerIsBetter: true}},
-		Measure(s.input()).Values())
+		Measure(s.input()).Values)
 }

@@ -66,7 +66,7 @@ func withExcused(v verdict.Verdict, name verdict.Tolerance, failed []verdict.Evi
 		v.Excused = append(v.Excused, verdict.Excuse{Tolerance: name, First: failed[0]})
 	}
 	for _, e := range failed {
-		verdict.AddSighting(&v.Excused[at], e)
+		v.Cases = append(v.Cases, verdict.Case{Evidence: e, From: e.T, To: e.T, Tolerance: name})
 	}
 	v.Excused[at].Count += cases
 	v.Excused[at].Lists += cases

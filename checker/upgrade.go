@@ -25,6 +25,11 @@ var redefined = map[int][]string{
 	},
 	// The calls and the instances that stay at one node did not count.
 	4: {"*_ok_count", "*_refused_count", "*_latency_*", "push_delay_*", "*_instance_seconds", "convergence_ms"},
+	// Each figure followed the calls or the lists by its own rules, and an instance was dead from its last heartbeat.
+	5: {
+		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms", "*_refused_count", "convergence_ms",
+		"push_delay_*", "*_instance_seconds", "expiry_*",
+	},
 }
 
 // Redefined returns the family of a figure, such as "*_unavailable_*", if its meaning has changed since a format of

@@ -115,7 +115,7 @@ func NewSet(results []Result) Set {
 					}
 				}
 			}
-			for _, figure := range r.Figures.Values() {
+			for _, figure := range r.Figures.Values {
 				one.measure(figure, r.Figures.Format)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/words"
+	"muster/reports/opening"
 )
 
 // ConformanceFile is the page that WriteConformance writes.
@@ -246,7 +247,7 @@ func (c *conformance) conclude(runs int) {
 // Allowed describes what each tolerance has excused.
 func (c conformance) Allowed() (all []string) {
 	for _, name := range slices.Sorted(maps.Keys(c.Excused)) {
-		all = append(all, describeTolerance(name, words.Counted(c.Excused[name], "case")))
+		all = append(all, opening.DescribeTolerance(name, words.Counted(c.Excused[name], "case")))
 	}
 	return all
 }

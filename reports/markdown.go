@@ -99,7 +99,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 			}
 		}
 		if isFew {
-			if table := g.table().Markdown(cell); table != "" {
+			if table := g.table(unlinked).Markdown(cell); table != "" {
 				tables += fmt.Sprintf("### %s\n\n%s\n", cell(g.title()), table)
 			}
 		} else if hasPassed {

@@ -172,8 +172,8 @@ func (r Result) unjudged() string {
 	switch a := r.Figures.Account; {
 	case v.Unjudged != "":
 		return v.Unjudged + " (the system promises nothing under this fault)"
-	case !isJudged && a != nil && a.Unjudged != nil:
-		return a.Unjudged.String() + " (this run does not check whether calls succeed)"
+	case !isJudged && a != nil && a.Unjudged != "":
+		return a.Unjudged + " (this run does not check whether calls succeed)"
 	}
 	return ""
 }
@@ -227,7 +227,7 @@ func excuses(results []Result) (clauses []string) {
 				details += ", up to " + opening.Length(u.longest)
 			}
 		}
-		clauses = append(clauses, describeTolerance(name, details))
+		clauses = append(clauses, opening.DescribeTolerance(name, details))
 	}
 	return clauses
 }

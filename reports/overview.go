@@ -131,12 +131,12 @@ func (s *shownRun) blocks(path account.Path, lanes []plots.Lane) (all []plots.Bl
 			})
 		}
 	}
-	ofPath := s.episodes(func(e account.Episode) bool { return e.Path == path && !s.Run.HasApplication(e.Holder) })
-	wrong, blocks := facts.Grouped(ofPath, func(w account.Episode) int {
-		if w.Subscriber {
+	ofPath := s.wrongLists(func(l *account.Lapse) bool { return l.Path == path && l.Place != account.AtConsumer })
+	wrong, blocks := facts.Grouped(ofPath, func(l *account.Lapse) int {
+		if l.Place == account.AtSubscriber {
 			return nodes + 1
 		}
-		return blockOf(w.Holder)
+		return blockOf(l.Viewer)
 	}, cmp.Compare[int])
 	for _, i := range blocks {
 		all[i].WrongLists = wrongPeriods(wrong[i])
@@ -148,7 +148,7 @@ func (s *shownRun) blocks(path account.Path, lanes []plots.Lane) (all []plots.Bl
 // applicationBlocks returns a block for each provider and consumer.
 func (s *shownRun) applicationBlocks() (all []plots.Block) {
 	for _, lane := range s.applications {
-		wrong := s.episodes(func(e account.Episode) bool { return e.Holder == lane.Node })
+		wrong := s.wrongLists(func(l *account.Lapse) bool { return l.Viewer == lane.Node })
 		all = append(all, plots.Block{Lane: lane, Application: true, WrongLists: wrongPeriods(wrong)})
 	}
 	return all
@@ -163,30 +163,24 @@ func experienced(o *model.Operation) plots.Outcome {
 	return outcome
 }
 
-// episodes returns some of the episodes of flawed lists that the run's table was made from. An instance that expires on
-// time is no flaw.
-func (s *shownRun) episodes(selects func(account.Episode) bool) []account.Episode {
-	if s.Figures.Paths == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(s.Figures.Paths.Episodes), func(e account.Episode) bool {
-		return e.WithinLease || !selects(e)
+// wrongLists returns some of the lapses of lists. An instance that expires on time is none.
+func (s *shownRun) wrongLists(selects func(*account.Lapse) bool) []*account.Lapse {
+	return slices.DeleteFunc(slices.Clone(s.lapses()), func(l *account.Lapse) bool {
+		return !slices.Contains(account.Flaws, l.Kind) || l.IsExpiry() || !selects(l)
 	})
 }
 
-// wrongPeriods joins the sorted episodes that overlap. A label names the flaws. It has no counts, which would
-// differ from those of the table's periods.
-func wrongPeriods(episodes []account.Episode) (all []plots.Window) {
-	for len(episodes) > 0 {
-		period := plots.Window{From: episodes[0].From, Until: episodes[0].From}
-		hasFlaw := map[string]bool{}
-		for ; len(episodes) > 0 && episodes[0].From <= period.Until; episodes = episodes[1:] {
-			e := episodes[0]
-			period.Until = max(period.Until, e.To)
-			hasFlaw[e.Flaw] = true
+// wrongPeriods joins the sorted lapses that overlap. A label names the flaws. It has no counts, which would differ from
+// those of the table's periods.
+func wrongPeriods(lapses []*account.Lapse) (all []plots.Window) {
+	for len(lapses) > 0 {
+		period := plots.Window{From: lapses[0].From, Until: lapses[0].From}
+		var flaws []string
+		for ; len(lapses) > 0 && lapses[0].From <= period.Until; lapses = lapses[1:] {
+			period.Until = max(period.Until, lapses[0].To)
+			flaws = append(flaws, string(lapses[0].Kind))
 		}
-		flaws := slices.DeleteFunc(slices.Clone(account.Flaws), func(flaw string) bool { return !hasFlaw[flaw] })
-		period.Label = strings.Join(flaws, ", ")
+		period.Label = strings.Join(words.SortedNames(flaws), ", ")
 		all = append(all, period)
 	}
 	return all

@@ -11,6 +11,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model/words"
+	"muster/reports/opening"
 	"muster/reports/plots"
 	"muster/reports/timeline"
 )
@@ -35,6 +36,7 @@ var pageFunctions = template.FuncMap{
 	"unmarked":    func(p *plots.Picture) shownPicture { return shownPicture{Picture: *p} },
 	"place":       place,
 	"labelled":    labelled,
+	"unlinked":    unlinkedTexts,
 	"style":       stylesheet,
 	"script":      script,
 
@@ -48,12 +50,20 @@ var pageFunctions = template.FuncMap{
 // labelledList is a list of sentences on a page. The Folded ones are those that a screen would only count.
 type labelledList struct {
 	Label         string
-	Shown, Folded []string
+	Shown, Folded []opening.Linked
 }
 
-func labelled(label string, sentences []string) labelledList {
+// unlinkedTexts returns some texts without links.
+func unlinkedTexts(texts []string) (all []opening.Linked) {
+	for _, text := range texts {
+		all = append(all, opening.Linked{Text: text})
+	}
+	return all
+}
+
+func labelled(label string, sentences []opening.Linked) labelledList {
 	shown := len(sentences)
-	if shown > 2*maxHarms {
+	if shown > maxHarms+1 {
 		shown = maxHarms
 	}
 	return labelledList{label, sentences[:shown], sentences[shown:]}

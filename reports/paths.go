@@ -28,8 +28,8 @@ func (r Result) design() account.Design {
 // maxHarms limits the harms that a screen describes besides its table.
 const maxHarms = 8
 
-// screenHarms returns that limit for the run. After a single fault, a table that has the worst harm needs only a line
-// about the others.
+// screenHarms returns that limit for the run. After a single fault, it needs no sentence about an allowed harm that is
+// shorter than one in the table.
 func (r Result) screenHarms() int {
 	table, a := r.Figures.Paths, r.Figures.Account
 	if table == nil || a == nil || len(table.Faults)+len(table.OtherFaults) > 1 {
@@ -41,39 +41,32 @@ func (r Result) screenHarms() int {
 			longestInTable = max(longestInTable, h.Length)
 		}
 	}
-	needsSentence := func(h account.Harm) bool {
-		leavesSubscribers := h.AtSubscribers && h.ToTheEnd // no cell has them
-		isGrave := h.Standing == account.Violated || h.Kind == account.Stopped || leavesSubscribers
-		return !h.InTable && (isGrave || h.Length > longestInTable)
+	needed := 0
+	for n, h := range slices.DeleteFunc(slices.Clone(a.Harms), func(h account.Harm) bool { return h.InTable }) {
+		if h.Worst.IsRejected() || h.Kind == account.Stopped || !h.IsMinor() && h.Length > longestInTable {
+			needed = n + 1
+		}
 	}
-	if slices.ContainsFunc(a.Harms, needsSentence) {
-		return maxHarms
-	}
-	return 0
+	return min(needed, maxHarms)
 }
 
 func (r Result) table(maxHarms int) opening.Table {
 	return opening.Of(r.Run, r.Figures.Paths, r.Figures.Account, maxHarms)
 }
 
-// table returns the table of the group's only run, or the medians and the worst of several.
-func (g group) table() opening.Table {
+// table returns the table of the group's only run, or the medians and the worst of several. linkOf returns the address
+// of a run's page.
+func (g group) table(linkOf func(Result) string) opening.Table {
 	if len(g.results) == 1 {
 		r := g.results[0].withFigures()
-		return r.table(r.screenHarms())
+		return r.table(r.screenHarms()).In(linkOf(r))
 	}
-	var tables []*account.Table
-	var accounts []*account.Account
-	var seeds []string
+	var runs []opening.Run
 	for _, r := range g.results {
 		figures := r.withFigures().Figures
-		tables = append(tables, figures.Paths)
-		accounts = append(accounts, figures.Account)
-		seeds = append(seeds, r.Seed())
+		runs = append(runs, opening.Run{Seed: r.Seed(), Page: linkOf(r), Table: figures.Paths, Account: figures.Account})
 	}
-	over := opening.OverSeeds(tables)
-	over.Also = opening.WorstOverSeeds(seeds, accounts)
-	return over
+	return opening.OverSeeds(runs)
 }
 
 // tableText returns a table below a title for a terminal, or "" if it is empty.

@@ -90,7 +90,7 @@ func (s *shownRun) availability(row account.Row) plots.Available {
 		available.Seconds = append(available.Seconds, byStart[start])
 	}
 	for _, h := range cmp.Or(s.Figures.Account, &account.Account{}).Harms {
-		if h.Kind == account.Stopped && len(h.Calls) > 0 && h.Calls[0].Row == row {
+		if h.Kind == account.Stopped && h.Worst.Row == row {
 			available.Outages = append(available.Outages, plots.Outage{From: h.From, Until: h.To})
 		}
 	}

@@ -40,7 +40,7 @@ func newReview(results []Result, linkOf func(Result) string) (_ *grid, others []
 	outcomes := map[verdict.Outcome]int{}
 	for _, g := range all {
 		c := combination{results: g.results}
-		for _, zone := range append([]string{""}, run.Zones(g.results[0].Run.Machines)...) {
+		for _, zone := range g.places() {
 			row := gridRow{Names: []string{cmp.Or(zone, g.title())}, IsZone: zone != ""}
 			for _, figure := range figures {
 				row.Cells = append(row.Cells, gridCell{c.reviewCell(figure, zone, limits[figure] == "", linkOf)})
@@ -64,6 +64,17 @@ func newReview(results []Result, linkOf func(Result) string) (_ *grid, others []
 		v.Mood = "bad"
 	}
 	return v, others
+}
+
+// places returns "" for the whole cluster, the zones, and the subscribers if they have objectives of their own.
+func (g group) places() []string {
+	all := append([]string{""}, run.Zones(g.results[0].Run.Machines)...)
+	for _, name := range g.properties() {
+		if _, place := name.Split(); !slices.Contains(all, place) {
+			all = append(all, place)
+		}
+	}
+	return all
 }
 
 // takeCommonTitle removes from the titles of some groups what all of them have, and returns it.
@@ -131,7 +142,7 @@ func (c combination) reviewCell(
 	if zone != "" {
 		o = c.overSeeds(figure.In(zone))
 	}
-	cell := gridLine{o.parts(false)[0], o.mood(), linkOf(o.worstRun)}
+	cell := gridLine{o.parts(false)[0], o.mood(), o.link(linkOf)}
 	switch {
 	case o.objective != nil && (lacksLimit || zone != ""):
 		cell.Text += " (" + limitText(o.objective) + ")"

@@ -14,6 +14,7 @@ import (
 	"muster/checker"
 	"muster/checker/account"
 	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/model"
 	"muster/model/records"
 	"muster/model/run"
@@ -101,17 +102,37 @@ func (s *shownRun) operations() []model.Operation {
 	return s.joined
 }
 
-// calls returns the operations that the table counts, by row.
+// lapses returns the run's stored lapses.
+func (s *shownRun) lapses() []*account.Lapse {
+	return slices.DeleteFunc(slices.Clone(cmp.Or(s.Figures.Account, &account.Account{}).Lapses),
+		func(l *account.Lapse) bool { return l == nil }) // figures.json may be damaged
+}
+
+// calls returns the operations that the pictures show, by row: the prompt successes, and the calls of the lapses.
 func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	if s.byRow != nil {
 		return s.byRow
 	}
+	type track struct {
+		account.Row
+		node string
+	}
+	troubled := map[track][]facts.Span{}
+	for _, l := range s.lapses() {
+		for _, node := range l.Nodes {
+			if key := (track{l.Row, node}); l.Place == account.AtNode {
+				troubled[key] = append(troubled[key], facts.Span{From: l.Calls.ServedBefore, To: l.To})
+			}
+		}
+	}
+	for key, spans := range troubled {
+		troubled[key] = facts.Joined(spans)
+	}
 	s.byRow = map[account.Row][]*model.Operation{}
-	design := s.design()
-	operations := s.operations()
-	for i := range operations {
-		o := &operations[i]
-		if row, hasRow := design.RowOf(&o.Invoked); hasRow && s.Figures.Account.Counts(o) {
+	for _, o := range s.measured() {
+		row, hasRow := s.design().RowOf(&o.Invoked)
+		isInLapse := len(facts.Took(o).Among(troubled[track{row, history.NodeOf(o)}])) > 0
+		if hasRow && !facts.FoundNoInstance(o) && (isInLapse || !account.IsTroubled(o) || s.Figures.Account == nil) {
 			s.byRow[row] = append(s.byRow[row], o)
 		}
 	}

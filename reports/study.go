@@ -12,6 +12,7 @@ import (
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/stats"
+	"muster/reports/opening"
 )
 
 // study holds runs that differ only in their seeds and in the values of --vary. Without --vary it has no fields, and
@@ -207,6 +208,15 @@ func (c combination) overSeeds(name verdict.Property) overSeeds {
 		o.measured = slices.Insert(o.measured, at, *measured)
 	}
 	return o
+}
+
+// link returns the address of the worst value's lapse, given that of each run's page. It is "" without a page.
+func (o overSeeds) link(linkOf func(Result) string) string {
+	page := linkOf(o.worstRun)
+	if page == "" || len(o.measured) == 0 {
+		return page
+	}
+	return page + opening.LinkToImpact(new(o.worst()))
 }
 
 // outcome is Holds only if every run met the objective.

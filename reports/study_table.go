@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model/run"
 )
@@ -84,9 +85,10 @@ func (s study) grid(linkOf func(Result) string) grid {
 		}
 		for _, name := range columns {
 			o := c.overSeeds(name)
-			cell := gridCell{{strings.Join(o.parts(s.severalSeeds()), " / "), o.mood(), linkOf(o.worstRun)}}
+			cell := gridCell{{strings.Join(o.parts(s.severalSeeds()), " / "), o.mood(), o.link(linkOf)}}
 			if len(o.measured) > 0 && atSubscribers(o.worst()) != "" {
-				cell = append(cell, gridLine{Text: atSubscribers(o.worst()), Link: linkOf(o.worstRun)})
+				link := combination{results: []Result{o.worstRun}}.overSeeds(name.In(measure.Subscribers)).link(linkOf)
+				cell = append(cell, gridLine{Text: atSubscribers(o.worst()), Link: link})
 			}
 			row.Cells = append(row.Cells, cell)
 		}

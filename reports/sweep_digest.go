@@ -85,7 +85,7 @@ func (r Result) Digest() Digest {
 		}
 		d.Verdicts = append(d.Verdicts, short)
 	}
-	for _, figure := range r.Figures.Values() {
+	for _, figure := range r.Figures.Values {
 		// An interrupted run's times are incomplete.
 		if slices.Contains(sweptTimes, figure.Name) && d.Interrupted == "" {
 			d.Times[figure.Name] = figure.Value

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"muster/checker"
+	"muster/checker/account"
 	"muster/checker/linearizability"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -44,7 +45,7 @@ func (s *shownRun) render(ctx context.Context, shown runPage) ([]byte, error) {
 	}
 	r := timeline.Run{
 		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(),
-		Verdicts: s.byUrgency(), WrongLists: s.Figures.WrongLists, Addresses: shown.Addresses,
+		Verdicts: s.byUrgency(), WrongLists: s.wrongLists(func(*account.Lapse) bool { return true }), Addresses: shown.Addresses,
 		Applications: s.applications,
 	}
 	for _, e := range s.events {

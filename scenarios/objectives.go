@@ -44,20 +44,23 @@ func (s Scenario) WithOnlyObjective(name verdict.Property) Scenario {
 
 // objectiveProblems returns what is wrong with the limits.
 func (s Scenario) objectiveProblems() (wrong []problem) {
-	check := func(path string, limits measure.Objectives, isOfZone bool) {
+	check := func(path string, limits measure.Objectives, zone string) {
 		for _, objective := range membersOf(reflect.ValueOf(limits)) {
 			switch key, limit := strings.Trim(objective.key, `"`), objective.value.Elem(); {
 			case limit.Int() < 0:
 				wrong = append(wrong, problem{path + key, fmt.Errorf("%s must be 0 or more, got %v", key, limit)})
-			case isOfZone && slices.Contains(measure.OfWholeCluster, verdict.Property(key)):
+			case zone == measure.Subscribers && !slices.Contains(measure.OfLists, verdict.Property(key)):
+				wrong = append(wrong, problem{path + key,
+					fmt.Errorf("%s is no figure of lists, so subscribers do not have it; move it to objectives", key)})
+			case zone != "" && slices.Contains(measure.OfWholeCluster, verdict.Property(key)):
 				wrong = append(wrong, problem{path + key,
 					fmt.Errorf("%s is a figure of the whole cluster; move it to objectives", key)})
 			}
 		}
 	}
-	check("objectives.", s.Objectives, false)
+	check("objectives.", s.Objectives, "")
 	for i, zone := range s.ZoneObjectives {
-		check(fmt.Sprintf("zone_objectives[%d].limits.", i), zone.Limits, true)
+		check(fmt.Sprintf("zone_objectives[%d].limits.", i), zone.Limits, zone.Zone)
 	}
 	if len(s.ZoneObjectives) > 0 && s.Applications.Any() {
 		wrong = append(wrong, problem{"zone_objectives",

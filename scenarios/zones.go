@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"muster/checker/measure"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -203,6 +204,10 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 			complain(field, "unknown zone %q: %s", name, spelling.Hint(name, names))
 		}
 	}
+	if slices.Contains(names, measure.Subscribers) {
+		complain("cluster.zones", "the name %q stands for all subscribers in objectives; rename the zone",
+			measure.Subscribers)
+	}
 	if c.ZoneDelay < 0 || c.ZoneDelay > 0 && len(c.Zones) < 2 {
 		complain("cluster.zone_delay", "zone_delay must be 0 or more, and needs at least two zones")
 	}
@@ -222,7 +227,7 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 		known(field+".between", pair[1])
 	}
 	once := func(field, name string, earlier map[string]bool) {
-		if known(field, name); earlier[name] {
+		if earlier[name] {
 			complain(field, "the zone %s is given twice", name)
 		}
 		earlier[name] = true
@@ -230,6 +235,7 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 	loaded, limited := map[string]bool{}, map[string]bool{}
 	for i, zone := range s.Load.Zones {
 		field, n := fmt.Sprintf("load.zones[%d]", i), zone.Clients
+		known(field, zone.Name)
 		if once(field, zone.Name, loaded); min(n.Ephemeral, n.Persistent, n.Subscribers) < 0 {
 			complain(field, "the numbers of clients must be 0 or more")
 		}
@@ -240,7 +246,10 @@ func (s Scenario) zoneProblems() (wrong []problem) {
 		}
 	}
 	for i, zone := range s.ZoneObjectives {
-		once(fmt.Sprintf("zone_objectives[%d]", i), zone.Zone, limited)
+		field := fmt.Sprintf("zone_objectives[%d]", i)
+		if once(field, zone.Zone, limited); zone.Zone != measure.Subscribers {
+			known(field, zone.Zone)
+		}
 	}
 	for i, step := range s.Plan {
 		field := fmt.Sprintf("plan[%d].fault", i)

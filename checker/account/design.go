@@ -44,8 +44,10 @@ const (
 	Heartbeats Use = "heartbeats"
 	// Reads go through the leader, or read keys.
 	Reads Use = "reads"
-	// Lists are the look-ups and polls that a node answers from its own copy.
+	// Lists are what a node answers from its own copy, to clients and to observers.
 	Lists Use = "lists"
+	// Subscribers are the lists that subscribers hold. They are no calls.
+	Subscribers Use = "subscribers"
 	// Others are a Go test's calls on counters, queues, leases and models.
 	Others Use = "calls"
 )
@@ -73,9 +75,9 @@ func (r Row) Title() string {
 // A row that counts no calls, such as the leader's, is instead a field of [Column]. checker/measure/table.go
 // sets it, and reports/opening/table.go shows it.
 var Rows = []Row{
-	{Raft, Writes}, {Raft, Reads}, {Raft, Lists},
-	{Distro, Writes}, {Distro, Heartbeats}, {Distro, Lists},
-	{Only, Writes}, {Only, Heartbeats}, {Only, Reads}, {Only, Lists}, {Only, Others},
+	{Raft, Writes}, {Raft, Reads}, {Raft, Lists}, {Raft, Subscribers},
+	{Distro, Writes}, {Distro, Heartbeats}, {Distro, Lists}, {Distro, Subscribers},
+	{Only, Writes}, {Only, Heartbeats}, {Only, Reads}, {Only, Lists}, {Only, Subscribers}, {Only, Others},
 }
 
 // RequestsRow stands for the requests to a team's own consumers. They belong to no node, and so are not among Rows.
@@ -160,6 +162,11 @@ func (d Design) RowOfKind(kind facts.Kind) Row {
 		return Row{Only, Writes}
 	}
 	return Row{Only, Reads}
+}
+
+// IsTroubled reports whether a call failed, or took a second. A heartbeat that found no instance was answered.
+func IsTroubled(o *model.Operation) bool {
+	return !facts.FoundNoInstance(o) && (!Succeeded(o) || o.Completed.T-o.Invoked.T >= facts.Noticeable)
 }
 
 // Succeeded reports whether a call was served. A swap that found another value was.

@@ -24,6 +24,27 @@ func InvokedDuring(operations []*model.Operation, during Span) []*model.Operatio
 	return operations[:sort.Search(len(operations), func(i int) bool { return operations[i].Invoked.T > during.To })]
 }
 
+// Selected returns the calls that a test accepts.
+func Selected(calls []*model.Operation, accepts func(*model.Operation) bool) (some []*model.Operation) {
+	for _, o := range calls {
+		if accepts(o) {
+			some = append(some, o)
+		}
+	}
+	return some
+}
+
+// LastEnd returns when the last of some calls ended.
+func LastEnd(calls []*model.Operation) (last time.Duration) {
+	for _, o := range calls {
+		last = max(last, o.Completed.T)
+	}
+	return last
+}
+
+// Took returns the period from the invocation of a call to its end.
+func Took(o *model.Operation) Span { return Span{o.Invoked.T, max(o.Invoked.T, o.Completed.T)} }
+
 // IsCutShort reports whether muster itself left a call without an answer, so that it says nothing about the registry:
 // its client closed the connection or canceled it, or the run ended at a time. A call that was slow by then has failed.
 func IsCutShort(o *model.Operation, end time.Duration) bool {

@@ -43,6 +43,17 @@ func (s Span) Without(others []Span) []Span {
 	return left
 }
 
+// Clipped returns the part of s within another span. Its length is not positive if there is none.
+func (s Span) Clipped(to Span) Span { return Span{max(s.From, to.From), min(s.To, to.To)} }
+
+// TotalLength adds up the lengths of some spans.
+func TotalLength(spans []Span) (total time.Duration) {
+	for _, s := range spans {
+		total += s.Length()
+	}
+	return total
+}
+
 // Within returns the parts of s that others cover. The others must be sorted and disjoint.
 func (s Span) Within(others []Span) []Span { return s.Without(s.Without(others)) }
 

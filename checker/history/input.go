@@ -76,7 +76,7 @@ func (in Input) Indexed() Input {
 	x.subscriptions = subscriptionsOf(in.History, x)
 	x.effects, x.routine = effectsOf(x.operations, x.traits)
 	x.ephemeral, x.persistent = recordOf(x.effects, true), recordOf(x.effects, false)
-	x.ephemeral.Views = append(x.ephemeral.Views, subscriberViews(x.subscriptions)...)
+	x.ephemeral.Views = append(x.ephemeral.Views, Samples(x.subscriptions, (*Subscription).Sampled)...)
 	return in.withIndex(*x)
 }
 

@@ -135,3 +135,18 @@ func WritesService(o *model.Operation) bool {
 	call := o.Invoked.Call
 	return call == model.CreateService || call == model.UpdateService || call == model.DeleteService
 }
+
+// HeardAgain returns when the registry first answered a sign of life of an instance after a moment; far in the future
+// if it did not.
+func HeardAgain(actions []facts.Action, after time.Duration) time.Duration {
+	first := facts.Never / 2 // so that adding a bound does not overflow
+	for _, a := range actions[facts.Sent(actions, after-1):] {
+		if a.Invoked >= first {
+			break
+		}
+		if facts.SignOfLife(a) && a.Acknowledged() {
+			first = min(first, a.Returned)
+		}
+	}
+	return first
+}

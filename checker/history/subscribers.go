@@ -155,13 +155,13 @@ func withRestarts(all []*Subscription, x *index, end time.Duration) []*Subscript
 	return all
 }
 
-// subscriberViews samples the list of each sampled subscriber while it is there, periodically and just before each
-// push. The subscriber takes the place of a node, so a lost push counts like a stale node.
-func subscriberViews(subscriptions []*Subscription) []*facts.View {
+// Samples returns the list of each subscriber while it is there, periodically and just before each push. The subscriber
+// takes the place of a node, so a lost push counts like a stale node. It skips the subscriptions that selects rejects.
+func Samples(subscriptions []*Subscription, selects func(*Subscription) bool) []*facts.View {
 	var views []*facts.View
 	wasAbsent := map[facts.Place]bool{}
 	for _, s := range subscriptions {
-		if !s.Sampled() {
+		if !selects(s) {
 			continue
 		}
 		at := facts.Place{Service: s.Service, Node: s.Client}

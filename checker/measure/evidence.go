@@ -7,6 +7,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
 	"muster/checker/verdict"
 	"muster/model"
@@ -16,22 +17,22 @@ import (
 // This file finds the objectives that look met only because nobody tried: a side lacks clients, or a fault a death.
 
 // evidenceFunc says what a run lacks to show that an impact is low.
-type evidenceFunc func(history.Input, *verdict.Impact) conclude.Doubt
+type evidenceFunc func(history.Input, *measurement) conclude.Doubt
 
 // lacksClients reports a side that counts for an impact, and has none of some clients. noun is what they did.
-func lacksClients(in history.Input, i *verdict.Impact, clients []string, noun string) conclude.Doubt {
-	p := placesOf(in)
+func lacksClients(in history.Input, i *measurement, clients []string, noun string) conclude.Doubt {
+	p := history.PlacesOf(in)
 	_, ownZone := i.Name.Split()
 	hasClients := map[string]bool{}
 	for _, client := range clients {
-		hasClients[p.sides[p.machines[client].Name]] = true
+		hasClients[p.SideOf(client)] = true
 	}
 	for _, node := range in.FirstMembers() {
-		machine, isKnown := p.beside[node]
-		isSide := ownZone != "" || isGivenClients(in, p.zoneOf(node))
-		if isKnown && isSide && p.counts(node, i) && !hasClients[p.sides[machine]] && !in.HasApplications() {
+		machine, isKnown := p.Beside[node]
+		isSide := ownZone != "" || isGivenClients(in, p.ZoneOf(node))
+		if isKnown && isSide && i.covers(p.ZoneOf(node), false) && !hasClients[p.SideOf(machine)] && !in.HasApplications() {
 			return conclude.Doubtf(verdict.CauseNothingToJudge, "no client %s made a %s; to decide it, give each "+
-				"side such clients, or limit the objective with zone_objectives", p.clientsOf(machine), noun)
+				"side such clients, or limit the objective with zone_objectives", p.ClientsOf(machine), noun)
 		}
 	}
 	return conclude.Doubt{}
@@ -48,15 +49,15 @@ func isGivenClients(in history.Input, zone string) bool {
 // callersOnEachSide requires that each side has made calls on every path on which some kinds of calls were made. An
 // impact of one zone needs only that zone's own paths.
 func callersOnEachSide(kinds ...facts.Kind) evidenceFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		byKind := callsByKind(in, i, kinds)
+	return func(in history.Input, i *measurement) conclude.Doubt {
 		for _, row := range account.Rows {
 			var callers []string
-			for kind, calls := range byKind {
-				for _, o := range calls {
-					if in.Design().RowOfKind(kind) == row {
-						callers = append(callers, o.Invoked.Client)
-					}
+			for _, kind := range kinds {
+				if in.Design().RowOfKind(kind) != row {
+					continue
+				}
+				for _, o := range i.callsOf(in, kind) {
+					callers = append(callers, o.Invoked.Client)
 				}
 			}
 			if why := lacksClients(in, i, callers, nounOf(row)); len(callers) > 0 && why.Exists() {
@@ -67,22 +68,20 @@ func callersOnEachSide(kinds ...facts.Kind) evidenceFunc {
 	}
 }
 
-// receiversOnEachSide requires that a client on each side has looked up or subscribed to an ephemeral service.
-func receiversOnEachSide(in history.Input, i *verdict.Impact) conclude.Doubt {
+// receiversOnEachSide requires that a client on each side has listed or subscribed to an ephemeral service.
+func receiversOnEachSide(in history.Input, i *measurement) conclude.Doubt {
 	var receivers []string
-	for _, v := range in.Record(true).Views {
-		if v.Received() {
-			receivers = append(receivers, v.Client)
-		}
+	for _, v := range receivedLists(in) {
+		receivers = append(receivers, v.Client)
 	}
-	return lacksClients(in, i, receivers, "look-up or a subscription")
+	return lacksClients(in, i, receivers, "list or a subscription")
 }
 
 // deathsInEachFault requires a client that died during each fault, or was still listed when it began. A cut needs one
 // in each zone that has ephemeral instances. The deaths of applications are themselves steps of the plan.
-func deathsInEachFault(in history.Input, _ *verdict.Impact) conclude.Doubt {
+func deathsInEachFault(in history.Input, _ *measurement) conclude.Doubt {
 	const advice = "to decide it, add such a death to load.silences, or raise load.ephemeral_clients without that field"
-	lists, p := Followed(in), placesOf(in)
+	lists, p := lapse.OfLists(in), history.PlacesOf(in)
 	onlyServersDie := lists.ServersDown > 0 && len(lists.Owners) == 0
 	if in.HasApplications() || onlyServersDie {
 		return conclude.Doubt{}
@@ -91,8 +90,10 @@ func deathsInEachFault(in history.Input, _ *verdict.Impact) conclude.Doubt {
 		return conclude.Doubtf(verdict.CauseNothingToJudge, "no client died while it was online; %s", advice)
 	}
 	var ownerZones []string
-	for _, owner := range lists.Owners {
-		ownerZones = append(ownerZones, p.zoneOf(owner))
+	owners := map[instance]string{} // their zones
+	for id, owner := range lists.Owners {
+		ownerZones = append(ownerZones, p.ZoneOf(owner))
+		owners[instance{id.Service, id.Key.String()}] = p.ZoneOf(owner)
 	}
 	ownerZones = words.SortedNames(ownerZones)
 	faults, _ := facts.FaultsByEffect(in.Plan)
@@ -105,12 +106,13 @@ func deathsInEachFault(in history.Input, _ *verdict.Impact) conclude.Doubt {
 		hasDeath := map[string]bool{}
 		for _, death := range lists.Deaths {
 			if during.Holds(death.At) {
-				hasDeath[p.zoneOf(death.Client)] = true
+				hasDeath[p.ZoneOf(death.Client)] = true
 			}
 		}
 		for _, l := range lists.Lapses {
-			if l.Flaw == facts.FlawDead && l.Span.Holds(during.From) {
-				hasDeath[p.zoneOf(lists.Owners[l.ID])] = true
+			if isDeath := l.Kind == account.Dead && !l.Listing.AwaitsWrite && !l.Listing.IsPinned; isDeath &&
+				l.Span().Holds(during.From) {
+				hasDeath[owners[instanceOf(l)]] = true
 			}
 		}
 		where := ""

@@ -1,62 +1,126 @@
 package measure
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
 	"muster/checker/account"
 	"muster/checker/facts"
-	"muster/checker/verdict"
+	"muster/checker/history"
+	"muster/checker/internal/lapse"
+	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
 )
 
-// This file makes the list of harms. harms_calls.go and harms_lists.go find its parts, each at one place. Parts that
-// differ only in their times and places are joined:
+// This file joins lapses into harms. Lapses that differ only in their times, instances and places belong together:
 //
 //	n1   [=====] [===]              [========]
 //	n2    [=========]               [=======================]
 //	     |<- n1, n2 ->|             |<- n1 ->|, and n2 apart
 
+// isHarm reports whether people read of a lapse. Lists that follow a write in time are no harm.
+func isHarm(l *account.Lapse) bool {
+	switch {
+	case len(l.Misses) > 0:
+		return true
+	case l.Place == account.AtClients:
+		return l.IsOutage() && l.Calls.Failed > 0 && l.Use != account.Others
+	case l.IsOfCalls():
+		return true
+	case l.Listing.IsLate, l.Standing == account.Violated:
+		return slices.Contains(account.Flaws, l.Kind)
+	}
+	return l.IsExpiry() && isUnusual(l) && !l.Listing.IsPinned
+}
+
+// sortOf returns a key that the lapses of one harm share.
+func sortOf(l *account.Lapse) string {
+	return fmt.Sprint(l.Path, l.Kind, l.Place, l.Standing, l.Reason, l.Tolerance, l.Misses, l.ToTheEnd, l.Listing.IsPinned)
+}
+
 // part is a harm that may still grow.
 type part struct {
 	account.Harm
-	instances map[facts.InstanceID]bool
+	key       string
+	instances map[instance]bool
 }
 
-// sort returns a key that the parts of one harm share.
-func (p part) sort() string {
-	return fmt.Sprint(p.Path, p.Kind, p.AtSubscribers, p.Standing, p.Reason, p.InTable, p.ToTheEnd)
+type instance struct {
+	service model.Service
+	key     string
 }
 
-// harms returns Account.Harms.
-func (t *tabulator) harms(table *account.Table, verdicts []verdict.Verdict) (all []account.Harm) {
-	stops, others := t.callParts(table, verdicts)
-	others = slices.Concat(others, t.listParts(table, verdicts), t.requestParts(table, verdicts))
-	slices.SortStableFunc(others, func(a, b part) int { return cmp.Compare(a.From, b.From) })
-	atOnePlace := joined(others, func(p part) string { return p.sort() + p.Place[0] },
-		func(first, next part) bool { return next.From <= first.To })
-	acrossPlaces := joined(atOnePlace, part.sort, func(first, next part) bool {
+func instanceOf(l *account.Lapse) instance { return instance{l.Listing.Service, l.Listing.Instance} }
+
+// harmsOf returns Account.Harms. isShown has the lapses that the table shows.
+func harmsOf(in history.Input, lapses []*account.Lapse, isShown map[*account.Lapse]bool) (all []account.Harm) {
+	lapses = where(lapses, isHarm)
+	stops := where(lapses, func(l *account.Lapse) bool { return l.Place == account.AtClients })
+	var parts, others []part
+	for _, l := range lapses {
+		// Calls on services and on the cluster have no row in the table, and fail wherever the others do.
+		repeatsOthers := l.Use == account.Others && !in.IsGoTest() && !l.Standing.IsWorseThan(account.NotJudged)
+		switch {
+		case l.Place == account.AtClients:
+			parts = append(parts, partOf(l, isShown[l]))
+		case !repeatsOthers && !liesInStop(l, stops):
+			others = append(others, partOf(l, isShown[l]))
+		}
+	}
+	atOnePlace := joined(others, func(p part) string { return p.key + p.Place[0] }, func(first, next part) bool {
+		isSeries := len(first.Calls) > 0 && next.From <= first.To+facts.LongOutage
+		return isSeries || next.From <= first.To
+	})
+	acrossPlaces := joined(atOnePlace, func(p part) string { return p.key }, func(first, next part) bool {
 		return next.From-first.From < facts.LongOutage && (next.To-first.To).Abs() < facts.LongOutage
 	})
-	for _, p := range append(stops, acrossPlaces...) {
+	for _, p := range append(parts, acrossPlaces...) {
 		isMissed := func(node string) bool { return !slices.Contains(p.Place, node) }
-		members := membersDuring(t.in, facts.Span{From: p.From, To: max(p.To, p.From+1)})
+		members := membersDuring(in, facts.Span{From: p.From, To: max(p.To, p.From+1)})
 		p.AtAllNodes = len(members) > 1 && !slices.ContainsFunc(members, isMissed)
-		if named := run.ByZones(t.in.Run.Machines, p.Place); !slices.Equal(named, p.Place) {
+		if named := run.ByZones(in.Run.Machines, p.Place); !slices.Equal(named, p.Place) {
 			p.Zones = named
 		}
 		p.Count += len(p.instances)
 		if p.Kind == account.Failed {
 			p.Length = p.To - p.From
 		}
-		p.InTable = p.InTable && p.Standing != account.Violated // no cell says so
 		all = append(all, p.Harm)
 	}
 	slices.SortStableFunc(all, account.WorstFirst)
 	return all
+}
+
+// liesInStop reports whether an outage of some clients says all that the lapse of a node would.
+func liesInStop(l *account.Lapse, stops []*account.Lapse) bool {
+	return l.IsOfCalls() && slices.ContainsFunc(stops, func(stop *account.Lapse) bool {
+		around := facts.Span{From: stop.From - lapse.Precision, To: stop.To + lapse.Precision}
+		isInside := stop.Row == l.Row && around.Holds(l.From) && around.Holds(l.To)
+		isBenign := !l.Standing.IsWorseThan(account.WithinBound)
+		return isInside && slices.Contains(stop.Nodes, l.Viewer) && (isBenign || l.Standing == stop.Standing)
+	})
+}
+
+func partOf(l *account.Lapse, isShown bool) part {
+	p := part{Harm: account.Harm{
+		Path: l.Path, Kind: l.Kind, Place: []string{l.Viewer}, From: l.From, To: l.To, ToTheEnd: l.ToTheEnd,
+		Length: l.Length(), Count: l.Calls.Failed, Worst: *detached(l), Standing: l.Standing,
+		InTable: isShown && !l.IsRejected(), // no cell says that
+	}}
+	p.key = fmt.Sprint(sortOf(l), p.InTable)
+	switch {
+	case !l.IsOfCalls():
+		p.instances = map[instance]bool{instanceOf(l): true}
+		return p
+	case l.Place == account.AtClients:
+		p.Place = l.Nodes
+	case l.Kind == account.Slow:
+		p.Count, p.Length = l.Calls.Slow, l.Calls.Slowest
+	}
+	p.Calls = []account.RowCount{{Row: l.Row, Count: p.Count}}
+	return p
 }
 
 // joined adds each of some parts, which are sorted by their start, to a recent one with its key that fits it.
@@ -80,7 +144,9 @@ func joined(parts []part, key func(part) string, fits func(first, next part) boo
 func (p *part) add(next part) {
 	p.Place = words.SortedNames(append(p.Place, next.Place...))
 	p.To = max(p.To, next.To)
-	p.Length = max(p.Length, next.Length)
+	if next.Length > p.Length {
+		p.Length, p.Worst = next.Length, next.Worst
+	}
 	p.Count += next.Count
 	maps.Copy(p.instances, next.instances)
 	for _, calls := range next.Calls {

@@ -8,7 +8,9 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/lapse"
 	"muster/checker/verdict"
+	"muster/model"
 	"muster/model/run"
 )
 
@@ -22,7 +24,23 @@ type impactKind struct {
 }
 
 // measureFunc fills in an impact, or says why the run cannot show it.
-type measureFunc func(history.Input, *verdict.Impact) conclude.Doubt
+type measureFunc func(history.Input, *measurement) conclude.Doubt
+
+// measurement is an impact with the lapses and the calls that it was taken from.
+type measurement struct {
+	verdict.Impact
+	lapses []*account.Lapse
+	calls  []*model.Operation
+}
+
+// Subscribers is the name under which all subscribers have impacts and objectives, as if they were a zone.
+const Subscribers = "subscribers"
+
+// covers reports whether a viewer or a client in a zone counts for the impact.
+func (i *measurement) covers(zone string, isSubscriber bool) bool {
+	_, own := i.Name.Split()
+	return own == "" || own == zone || own == Subscribers && isSubscriber
+}
 
 // writeKinds are the kinds of call that count as writes.
 var writeKinds = []facts.Kind{facts.PersistentWrite, facts.MetadataUpdate, facts.EphemeralWrite, facts.StoreWrite}
@@ -31,7 +49,7 @@ var writeKinds = []facts.Kind{facts.PersistentWrite, facts.MetadataUpdate, facts
 var ImpactKinds = []impactKind{
 	{"dead_listed", verdict.UnitTime,
 		"the longest time for which a node or subscriber listed an ephemeral instance after " +
-			"its client's last sign of life, or after its deregistration", deadListed},
+			"its client's death, or after its deregistration", deadListed},
 	{"dead_healthy", verdict.UnitTime,
 		"the longest time for which a dead or deregistered instance was listed as healthy, so " +
 			"that consumers could call it", deadHealthy},
@@ -40,14 +58,14 @@ var ImpactKinds = []impactKind{
 			"it from the subscriber, or from the clients beside the node", unreachableListed},
 	{"live_missing", verdict.UnitTime,
 		"the longest time for which a node or subscriber lacked a live ephemeral instance",
-		liveWith(facts.FlawMissing, "lacked the live instance")},
+		liveWith(account.Missing, "lacked the live instance")},
 	{"live_unhealthy", verdict.UnitTime, "the longest time for which a live ephemeral instance was listed as unhealthy",
-		unless(neverUnhealthy, liveWith(facts.FlawUnhealthy, "listed as unhealthy the live instance"))},
+		unless(neverUnhealthy, liveWith(account.Unhealthy, "listed as unhealthy the live instance"))},
 	{"listed_twice", verdict.UnitTime,
 		"the longest time for which an ephemeral instance had several entries in one list",
-		unless(neverTwice, liveWith(facts.FlawTwice, "listed twice the instance"))},
+		unless(neverTwice, liveWith(account.Duplicated, "listed twice the instance"))},
 	{"empty_lists", verdict.UnitCount,
-		"the number of look-ups and pushes that were empty while live instances were missing",
+		"the number of lists and pushes that were empty while live instances were missing",
 		emptyLists},
 	{"change_delay", verdict.UnitTime, "the longest time for which a node or subscriber did not show an acknowledged " +
 		"registration, change or deregistration", changeDelay},
@@ -107,6 +125,8 @@ func ImpactMeaning(name verdict.Property) string {
 	switch at := slices.Index(ImpactNames(), figure); {
 	case at < 0:
 		return ""
+	case zone == Subscribers:
+		return "at subscribers, " + ImpactKinds[at].meaning
 	case zone != "":
 		return "in " + zone + ", " + ImpactKinds[at].meaning
 	default:
@@ -115,66 +135,102 @@ func ImpactMeaning(name verdict.Property) string {
 }
 
 // of measures the impact. name is the kind's own, or that for one zone.
-func (k impactKind) of(whole history.Input, name verdict.Property) (verdict.Impact, conclude.Doubt) {
-	impact := verdict.Impact{Name: name, Unit: k.Unit}
-	why := k.measure(whole.Roaming(), &impact)
-	_, isUnobserved := k.unobserved(whole)
-	impact.AtLeast = impact.AtLeast || isUnobserved
-	return impact, why
+func (k impactKind) of(in history.Input, name verdict.Property) (*measurement, conclude.Doubt) {
+	i := &measurement{Impact: verdict.Impact{Name: name, Unit: k.Unit}}
+	why := k.measure(in, i)
+	_, isUnobserved := k.unobserved(in, name)
+	i.AtLeast = i.AtLeast || isUnobserved
+	return i, why
 }
 
 // ofOutages are the impacts that outages show.
 var ofOutages = []verdict.Property{"write_outage", "read_outage"}
 
-// ofLists are the impacts that a node's lists show.
-var ofLists = []verdict.Property{
+// OfLists are the impacts that lists show. The subscribers have them on their own too.
+var OfLists = []verdict.Property{
 	"dead_listed", "dead_healthy", "unreachable_listed", "live_missing", "live_unhealthy", "listed_twice",
 	"empty_lists", "change_delay",
 }
 
 // unobserved returns the longest time in which the impact could have occurred unseen.
-func (k impactKind) unobserved(whole history.Input) (longest account.Unobserved, found bool) {
-	all := unobservedIn(whole)
-	if len(all) == 0 || !slices.Contains(ofLists, k.Name) {
+func (k impactKind) unobserved(in history.Input, name verdict.Property) (longest account.Unobserved, found bool) {
+	all := unobservedIn(in)
+	if len(all) == 0 || !slices.Contains(OfLists, k.Name) || name == k.Name.In(Subscribers) {
 		return longest, false
 	}
 	return account.Longest(all), true
 }
 
-// impactsOf returns the impacts that a run shows. outages have their standings.
-func impactsOf(whole history.Input, outages []account.Outage) (all []verdict.Impact) {
-	isStuck := slices.ContainsFunc(outages, func(o account.Outage) bool { return o.NeverRecovered })
-	add := func(kind impactKind, name verdict.Property) {
-		if impact, why := kind.of(whole, name); !why.Exists() {
-			isExcused := !isStuck && slices.Contains(ofOutages, kind.Name) // by a known failure
-			impact.NeverRecovered = impact.NeverRecovered && !isExcused
-			if needs := evidence[kind.Name]; needs != nil && name != kind.Name { // a review shows it without a verdict
-				impact.AtLeast = impact.AtLeast || needs(whole.Roaming(), &impact).Exists()
-			}
-			all = append(all, impact)
-		}
-	}
-	for _, kind := range ImpactKinds {
-		add(kind, kind.Name)
-	}
-	for _, zone := range run.Zones(whole.Run.Machines) {
+// impactsOf returns the impacts that a run shows.
+func impactsOf(in history.Input) (all []verdict.Impact) {
+	for _, zone := range append([]string{"", Subscribers}, run.Zones(in.Run.Machines)...) {
 		for _, kind := range ImpactKinds {
-			if !slices.Contains(OfWholeCluster, kind.Name) && !whole.HasApplications() {
-				add(kind, kind.Name.In(zone))
+			name := kind.Name.In(zone)
+			switch {
+			case zone == "":
+				name = kind.Name
+			case in.HasApplications(), slices.Contains(OfWholeCluster, kind.Name):
+				continue
+			case zone == Subscribers && !slices.Contains(OfLists, kind.Name):
+				continue
+			}
+			if i, why := kind.of(in, name); !why.Exists() {
+				if needs := evidence[kind.Name]; needs != nil && zone != "" { // a review shows it without a verdict
+					i.AtLeast = i.AtLeast || needs(in, i).Exists()
+				}
+				all = append(all, i.Impact)
 			}
 		}
 	}
 	return all
 }
 
-// raise takes a time as the value if it is the longest so far, and reports whether it is.
-func raise(i *verdict.Impact, length time.Duration, worst func() verdict.Evidence) bool {
-	ms := milliseconds(length)
+// markMisses notes in each lapse which objectives it misses. A lapse that shares calls or lists with such a lapse is the
+// same event, and misses them too.
+func markMisses(in history.Input, verdicts []verdict.Verdict) {
+	type track struct {
+		instance
+		viewer string
+	}
+	for _, v := range verdicts {
+		if v.Objective == nil || v.Outcome != verdict.Violated {
+			continue
+		}
+		figure, _ := v.Property.Split()
+		i, _ := ImpactKinds[slices.Index(ImpactNames(), figure)].of(in, v.Property)
+		exceeds := func(d time.Duration) bool { return i.Unit == verdict.UnitCount || milliseconds(d) > v.Objective.Limit }
+		isMissed, spans := map[*model.Operation]bool{}, map[track][]facts.Span{}
+		for _, o := range i.calls {
+			isMissed[o] = exceeds(facts.Took(o).Length())
+		}
+		for _, l := range where(i.lapses, func(l *account.Lapse) bool { return exceeds(l.Length()) }) {
+			l.Misses = append(l.Misses, string(v.Property))
+			for _, o := range l.Calls.Troubled {
+				isMissed[o] = true
+			}
+			if key := (track{instanceOf(l), l.Viewer}); !l.IsOfCalls() {
+				spans[key] = append(spans[key], l.Span())
+			}
+		}
+		for _, l := range where(lapse.All(in), isHarm) {
+			overlaps := func(s facts.Span) bool { return s.Clipped(l.Span()).Length() > 0 }
+			sharesCall := slices.ContainsFunc(l.Calls.Troubled, func(o *model.Operation) bool { return isMissed[o] })
+			sharesList := slices.ContainsFunc(spans[track{instanceOf(l), l.Viewer}], overlaps)
+			if (sharesCall || sharesList) && !slices.Contains(l.Misses, string(v.Property)) {
+				l.Misses = append(l.Misses, string(v.Property))
+			}
+		}
+	}
+}
+
+// raise takes the length of a period as the value if it is the longest so far, and reports whether it is.
+func (i *measurement) raise(period facts.Span, worst func() verdict.Evidence) bool {
+	ms := milliseconds(period.Length())
 	if ms <= i.Value {
 		return false
 	}
 	i.Value = ms
 	i.Worst = new(worst())
-	i.Began = i.Worst.T
+	i.Began, i.Ended = period.From, period.To
 	return true
 }

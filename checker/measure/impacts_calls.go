@@ -6,40 +6,26 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/allowed"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/lapse"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/words"
 )
 
-// This file measures the impacts that the clients' calls show.
+// This file measures the impacts that the calls show, of the clients that may change their node.
 
-// callsByKind returns the clients' calls of some kinds that count for an impact, by kind.
-func callsByKind(in history.Input, i *verdict.Impact, kinds []facts.Kind) map[facts.Kind][]*model.Operation {
-	type key struct{}
-	all := history.Cached(in, key{}, func(in history.Input) map[facts.Kind][]*model.Operation {
-		all, design := map[facts.Kind][]*model.Operation{}, in.Design()
-		for _, o := range finished(in, in.Operations()) {
-			if kind, ok := design.KindOf(&o.Invoked); ok {
-				all[kind] = append(all[kind], o)
-			}
-		}
-		return all
+// callsOf returns the calls of a kind that count for the impact.
+func (i *measurement) callsOf(in history.Input, kind facts.Kind) []*model.Operation {
+	p := history.PlacesOf(in)
+	return facts.Selected(callsByKind(in)[kind], func(o *model.Operation) bool {
+		return !lapse.StaysAtNode(o) && i.covers(p.ZoneOf(o.Invoked.Client), false)
 	})
-	of, p := map[facts.Kind][]*model.Operation{}, placesOf(in)
-	for _, kind := range kinds {
-		calls := selected(all[kind], func(o *model.Operation) bool { return p.counts(o.Invoked.Client, i) })
-		if len(calls) > 0 {
-			of[kind] = calls
-		}
-	}
-	return of
 }
 
 func noCalls(noun string) conclude.Doubt {
@@ -51,47 +37,42 @@ func noCalls(noun string) conclude.Doubt {
 		advice)
 }
 
-// outageOf measures the longest outage in the rows of some kinds of calls, for the clients on each side.
+// outageOf measures the longest outage of one side's clients in the rows of some kinds of calls.
 func outageOf(noun string, kinds ...facts.Kind) measureFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		design, p := in.Design(), placesOf(in)
-		isMeant := func(row account.Row) bool {
-			return slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row })
-		}
-		finder, why := newOutageFinder(in), noCalls(noun)
+	return func(in history.Input, i *measurement) conclude.Doubt {
+		design, p, why := in.Design(), history.PlacesOf(in), noCalls(noun)
 		for _, row := range account.Rows {
-			if !isMeant(row) {
+			if !slices.ContainsFunc(kinds, func(kind facts.Kind) bool { return design.RowOfKind(kind) == row }) {
 				continue
 			}
-			calls := selected(countedIn(in).byRow[row], func(o *model.Operation) bool { return !isPoll(o) })
-			for _, side := range p.bySide(calls, i) {
-				why = conclude.Doubt{}
-				for _, o := range finder.inCluster(row, side) {
-					raiseToOutage(i, o, side, p)
+			for _, l := range lapse.OfCalls(in) {
+				if l.Row == row && l.Place == account.AtClients && i.covers(l.Zone, false) {
+					i.raiseToOutage(l)
 				}
-				raiseToUnseen(in, i, side)
+			}
+			for _, side := range lapse.Sides(in, lapse.ByRow(in)[row]) {
+				if i.covers(p.ZoneOf(side[0].Invoked.Client), false) {
+					why = conclude.Doubt{}
+					i.raiseToUnseen(in, side)
+				}
 			}
 		}
-		if i.AtLeast || i.UpTo <= i.Value+milliseconds(precision) {
+		if i.AtLeast || i.UpTo <= i.Value+milliseconds(lapse.Precision) {
 			i.UpTo = 0
 		}
 		return why
 	}
 }
 
-// precision is the width of a range within which an outage counts as known: the usual interval of steady calls, and the
-// time for an answer.
-const precision = 1100 * time.Millisecond
-
 // raiseToUnseen raises an impact's upper end to the time from each fault to the next success of one side. An outage may
 // have lasted that long although nobody called.
-func raiseToUnseen(in history.Input, i *verdict.Impact, side []*model.Operation) {
+func (i *measurement) raiseToUnseen(in history.Input, side []*model.Operation) {
 	faults, _ := facts.FaultsByEffect(in.Plan)
 	for _, fault := range faults {
 		from := max(fault.At, side[0].Invoked.T)
 		later := facts.InvokedFrom(side, from)
 		served := slices.IndexFunc(later, account.Succeeded)
-		machine := placesOf(in).machines[side[0].Invoked.Client].Name
+		machine := history.PlacesOf(in).MachineOf(side[0].Invoked.Client)
 		stopsSide := fault.Kind.Stops() && slices.Contains(fault.Machines, machine)
 		switch {
 		case stopsSide || !facts.HitsNode(in.Run, fault):
@@ -104,57 +85,47 @@ func raiseToUnseen(in history.Input, i *verdict.Impact, side []*model.Operation)
 }
 
 // raiseToOutage raises an impact to an outage of one side. One that never ended is the worst case, even if another was
-// longer. The outage may have begun with the side's success before it, and ended with its last failure.
-func raiseToOutage(i *verdict.Impact, o account.Outage, side []*model.Operation, p *places) {
-	earliest := o.From
-	if before := facts.InvokedDuring(side, facts.Span{To: o.From - 1}); len(before) > 0 {
-		earliest = min(earliest, before[len(before)-1].Completed.T)
-	}
-	i.UpTo = max(i.UpTo, milliseconds(o.To-earliest))
-	if tried := lastEnd(o.Troubled); o.To-tried > precision {
-		o.To = tried
-	}
-	hasNoEnd := o.IsOngoing || o.EndsUnseen
-	mayBeLonger := hasNoEnd && o.Length() >= facts.Noticeable
+// longer. The outage may have lasted from the success before it to the one after it.
+func (i *measurement) raiseToOutage(l *account.Lapse) {
+	i.lapses = append(i.lapses, l)
+	i.UpTo = max(i.UpTo, milliseconds(max(l.To, l.Calls.ServedAfter)-l.Calls.ServedBefore))
+	mayBeLonger := l.Calls.ServedAfter == 0 && l.Length() >= facts.Noticeable
 	i.AtLeast = i.AtLeast || mayBeLonger
-	length := milliseconds(o.Length())
-	isWorst := !i.NeverRecovered && (o.NeverRecovered || length > i.Value)
+	length := milliseconds(l.Length())
+	isWorst := !i.NeverRecovered && (l.Calls.NeverRecovered || length > i.Value)
 	i.Value = max(i.Value, length)
 	if !isWorst {
 		return
 	}
-	noun := nounOf(o.Row)
-	if o.IsPartial {
-		noun += " of the load"
+	noun := nounOf(l.Row)
+	if l.Calls.IsPartial {
+		noun = l.Calls.Kinds[0].Noun()
 	}
-	noun = strings.TrimSpace(noun + " " + p.clientsOf(o.Troubled[0].Invoked.Client))
-	text := fmt.Sprintf("no %s succeeded from %s to %s", noun, words.Tenths(o.From), words.Tenths(o.To))
-	if nodes := words.SomeOf(o.TriedAt); o.IsNarrow() && nodes != "" {
-		text += fmt.Sprintf(" (%s, to %s)", words.Counted(o.Calls, "call"), nodes)
+	text := fmt.Sprintf("no %s succeeded from %s to %s", strings.TrimSpace(noun+" "+l.Viewer), words.Tenths(l.From),
+		words.Tenths(l.To))
+	if nodes := words.SomeOf(l.Nodes); l.Calls.AreFew && nodes != "" {
+		text += fmt.Sprintf(" (%s, to %s)", words.Counted(l.Calls.Failed+l.Calls.Slow, "call"), nodes)
 	}
-	i.NeverRecovered = o.NeverRecovered
-	i.Worst = &verdict.Evidence{T: o.From, Text: text}
-	i.Began = o.From
-	i.Path = string(o.Row.Path)
+	i.NeverRecovered = l.Calls.NeverRecovered
+	i.Worst = &verdict.Evidence{T: l.From, Text: text}
+	i.Began, i.Ended = l.From, l.To
+	i.Path = string(l.Path)
 }
 
 // nounOf names one call of a row as the table does: "Raft write".
 func nounOf(row account.Row) string { return strings.TrimSuffix(row.Title(), "s") }
 
-func fromMilliseconds(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
-
 // slowestOf measures the highest 99th percentile of some kinds of calls.
 func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, i, kinds), noCalls(noun)
-		p := placesOf(in)
-		took := func(o *model.Operation) time.Duration { return o.Completed.T - o.Invoked.T }
+	return func(in history.Input, i *measurement) conclude.Doubt {
+		why := noCalls(noun)
 		for _, kind := range kinds {
-			succeeded := selected(series[kind], func(o *model.Operation) bool { return o.Completed.Phase == model.OK })
-			for _, calls := range p.bySide(succeeded, i) {
-				slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(took(a), took(b)) })
+			for _, calls := range lapse.Sides(in, facts.Selected(i.callsOf(in, kind), account.Succeeded)) {
+				slices.SortStableFunc(calls, func(a, b *model.Operation) int {
+					return cmp.Compare(facts.Took(a).Length(), facts.Took(b).Length())
+				})
 				o := facts.Percentile(calls, 99)
-				isWorst := raise(i, took(o), func() verdict.Evidence {
+				isWorst := i.raise(facts.Took(o), func() verdict.Evidence {
 					return callEvidence(o, "that is the latency of the %s of %s at %s, among %d",
 						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T), len(calls))
 				})
@@ -162,6 +133,7 @@ func slowestOf(noun string, kinds ...facts.Kind) measureFunc {
 					i.Began = o.Completed.T
 					i.Path = string(in.Design().RowOfKind(kind).Path)
 				}
+				i.calls = append(i.calls, calls...)
 				why = conclude.Doubt{}
 			}
 		}
@@ -178,19 +150,20 @@ func callEvidence(o *model.Operation, format string, arguments ...any) verdict.E
 
 // failuresOf counts the calls of some kinds that did not succeed.
 func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		series, why := callsByKind(in, i, kinds), noCalls(noun)
+	return func(in history.Input, i *measurement) conclude.Doubt {
+		why := noCalls(noun)
 		for _, kind := range kinds {
-			for _, o := range series[kind] {
-				why = (conclude.Doubt{})
+			for _, o := range i.callsOf(in, kind) {
+				why = conclude.Doubt{}
 				if o.Completed.Phase == model.OK {
 					continue
 				}
 				i.Value++
+				i.calls = append(i.calls, o)
 				if i.Worst == nil || o.Invoked.T < i.Worst.T {
 					i.Worst = new(callEvidence(o, "the first was the %s of %s at %s",
 						kind.Noun(), o.Invoked.Client, words.Tenths(o.Invoked.T)))
-					i.Began = o.Completed.T
+					i.Began, i.Ended = o.Completed.T, o.Completed.T
 				}
 			}
 		}
@@ -241,7 +214,7 @@ func clientsByNode(in history.Input) map[string]int {
 	return counts
 }
 
-func clientsAtNode(in history.Input, i *verdict.Impact) conclude.Doubt {
+func clientsAtNode(in history.Input, i *measurement) conclude.Doubt {
 	counts := clientsByNode(in)
 	if counts == nil {
 		return noCalls("heartbeat")

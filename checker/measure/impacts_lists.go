@@ -6,62 +6,89 @@ import (
 	"slices"
 	"time"
 
+	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
+	"muster/checker/internal/track"
 	"muster/checker/verdict"
+	"muster/model"
 	"muster/model/run"
 	"muster/model/words"
 )
 
-// This file measures the impacts that lists show.
+// This file measures the impacts that lists show, without the instances and the subscribers of the steady calls.
 
 // usualDelay is how long a write may be on its way to a list before an instance counts as missing. It is fixed, so that
 // neither a bound nor a server's setting can change an impact.
 const usualDelay = 5 * time.Second
 
-// unusual reports whether a lapse is more than the usual delay of a write.
-func unusual(l facts.Lapse) bool { return l.Lists[len(l.Lists)-1].Asked >= l.Since+usualDelay }
+// isUnusual reports whether a lapse is more than the usual delay of a write.
+func isUnusual(l *account.Lapse) bool {
+	return l.Kind == account.Duplicated || l.Listing.Last != nil && l.Listing.Last.Asked >= l.Listing.Since+usualDelay
+}
 
-// raiseTo raises an impact to a lapse that counts from a moment. did says what the holder did with the instance.
-func raiseTo(in history.Input, i *verdict.Impact, l facts.Lapse, from time.Duration, did string) {
-	p := placesOf(in)
-	if !p.counts(l.Holder, i) {
-		return
-	}
-	counts := unusual(l) || l.Flaw == facts.FlawDead
-	stillGrowing := l.ToTheEnd && counts
-	i.AtLeast = i.AtLeast || stillGrowing
-	side, name := &i.AtNodes, cmp.Or(l.Holder, "a node")
-	if l.Lists[0].Pushed() {
-		side = &i.AtSubscribers
-	}
-	if isApplication := l.ID.Key.String() == l.ID.Key.IP; l.Lists[0].Pushed() && !isApplication {
-		name = "subscriber " + l.Holder
-	}
-	if zone := p.zoneOf(l.Holder); zone != "" {
-		name += " in " + zone
-	}
-	*side = larger(*side, new(milliseconds(l.Span.To-from)))
-	isWorst := raise(i, l.Span.To-from, func() verdict.Evidence {
-		last, until := l.Lists[len(l.Lists)-1], words.Tenths(l.Span.To)
-		if l.ToTheEnd {
-			until = "the end"
-		}
-		e := conclude.ViewEvidence(*last, l.ID, "")
-		e.Text = fmt.Sprintf("%s %s %s from %s until %s", name, did, l.ID.Key, words.Tenths(from), until)
-		return e
+// awaitsWrite reports whether a lapse is the time for which a viewer did not show an acknowledged write.
+func awaitsWrite(l *account.Lapse) bool {
+	return l.Kind == account.Stale || l.Listing.AwaitsWrite && slices.Contains(account.Flaws, l.Kind)
+}
+
+// selectLists returns the lapses that count for the impact, and that a test accepts.
+func (i *measurement) selectLists(in history.Input, accepts func(*account.Lapse) bool) []*account.Lapse {
+	i.lapses = where(lapse.OfLists(in).Lapses, func(l *account.Lapse) bool {
+		return !l.Listing.IsPinned && i.covers(l.Zone, l.Place != account.AtNode) && accepts(l)
 	})
-	if isWorst {
-		i.Began = from
-		i.Timer = timerOf(in, l)
+	return i.lapses
+}
+
+// raiseToLists raises the impact to the lapses that a test accepts. did says what the viewer did with the instance.
+func (i *measurement) raiseToLists(in history.Input, did string, accepts func(*account.Lapse) bool) {
+	for _, l := range i.selectLists(in, accepts) {
+		mayStillGrow := isUnusual(l) || !l.Listing.AwaitsWrite
+		i.AtLeast = i.AtLeast || l.ToTheEnd && mayStillGrow
+		i.raiseAt(l.Place, func(value float64) float64 { return max(value, milliseconds(l.Length())) })
+		from := l.To - l.Length()
+		isWorst := i.raise(facts.Span{From: from, To: l.To}, func() verdict.Evidence {
+			name, until := cmp.Or(l.Viewer, "a node"), words.Tenths(l.To)
+			if l.Place == account.AtSubscriber {
+				name = "subscriber " + l.Viewer
+			}
+			if l.Zone != "" {
+				name += " in " + l.Zone
+			}
+			if l.ToTheEnd {
+				until = "the end"
+			}
+			return listEvidence(l, l.Listing.Last, "%s %s %s from %s until %s", name, did, l.Listing.Instance,
+				words.Tenths(from), until)
+		})
+		if isWorst {
+			i.Timer = timerOf(in, l)
+		}
+	}
+}
+
+// raiseAt changes the value at nodes or at subscribers.
+func (i *measurement) raiseAt(place account.Place, change func(float64) float64) {
+	value := &i.AtSubscribers
+	if place == account.AtNode {
+		value = &i.AtNodes
+	}
+	*value = new(change(*cmp.Or(*value, new(0.0))))
+}
+
+func listEvidence(l *account.Lapse, v *facts.View, format string, arguments ...any) verdict.Evidence {
+	return verdict.Evidence{
+		T: v.Answered, Node: l.Viewer, Client: v.Client, Op: v.Op, Service: &l.Listing.Service,
+		Instance: l.Listing.Instance, Text: fmt.Sprintf(format, arguments...),
 	}
 }
 
 // timerOf returns the timer with which a lapse began or ended, if a node has logged one. An event that names no
-// instance must be the holder's own, unless that is a subscriber.
-func timerOf(in history.Input, l facts.Lapse) (found *verdict.Timer) {
+// instance must be the viewer's own, unless that is a subscriber.
+func timerOf(in history.Input, l *account.Lapse) (found *verdict.Timer) {
 	type key struct{}
 	timers := history.Cached(in, key{}, func(in history.Input) []run.NodeEvent {
 		return slices.DeleteFunc(slices.Clone(in.Events), func(e run.NodeEvent) bool {
@@ -69,17 +96,17 @@ func timerOf(in history.Input, l facts.Lapse) (found *verdict.Timer) {
 		})
 	})
 	// A timer removes instances, so it begins the absence of one, and ends the other flaws.
-	seen := l.Span.To
-	if l.Flaw.HidesLive() {
-		seen = l.Span.From
+	seen := l.To
+	if l.Kind == account.Missing || l.Kind == account.Unhealthy {
+		seen = l.From
 	} else if l.ToTheEnd {
 		return nil
 	}
 	before := facts.Span{From: seen - reach.Of(in).Load.ObserveInterval - 2*facts.Noticeable, To: seen}
 	for _, e := range timers {
 		instance := e.Text("instance")
-		isOfInstance := instance == l.ID.Key.String()
-		isThere := instance == "" && (e.Machine == l.Holder || l.Lists[0].Pushed())
+		isOfInstance := instance == l.Listing.Instance
+		isThere := instance == "" && (e.Machine == l.Viewer || l.Place != account.AtNode)
 		if before.Holds(e.T) && (isOfInstance || isThere) {
 			found = &verdict.Timer{T: e.T, Node: e.Machine, Message: e.Name, Setting: e.Text(run.TimerAttribute)}
 		}
@@ -87,31 +114,34 @@ func timerOf(in history.Input, l facts.Lapse) (found *verdict.Timer) {
 	return found
 }
 
-// inLists sets the values at nodes and at subscribers to 0 if the run has such lists of ephemeral instances.
-func inLists(i *verdict.Impact, in history.Input) conclude.Doubt {
-	for _, holders := range Followed(in).Held {
-		for holder, lists := range holders {
-			switch {
-			case !placesOf(in).counts(holder, i):
-			case lists[0].Pushed():
-				i.AtSubscribers = new(0.0)
-			default:
-				i.AtNodes = new(0.0)
+// inLists sets the values at nodes and at subscribers to 0 if the run has such viewers. It reports whether it has any.
+func (i *measurement) inLists(in history.Input, viewers track.Viewers) (found bool) {
+	for service, ofService := range viewers {
+		for _, v := range ofService {
+			if service.IsSteady() || !i.covers(history.PlacesOf(in).ZoneOf(v.Name), v.IsSubscriber()) {
+				continue
 			}
+			place := account.AtNode
+			if v.IsSubscriber() {
+				place = account.AtSubscriber
+			}
+			i.raiseAt(place, func(value float64) float64 { return value })
+			found = true
 		}
 	}
-	if i.AtNodes == nil && i.AtSubscribers == nil {
-		return conclude.Doubtf(verdict.CauseUnobserved,
-			"nobody listed an ephemeral service; to decide it, set load.ephemeral_clients, "+
-				"and load.observe_interval or load.subscribers")
-	}
-	return conclude.Doubt{}
+	return found
 }
 
-// hasPersistentLists reports whether a node that counts for an impact has listed persistent instances.
-func hasPersistentLists(in history.Input, i *verdict.Impact) bool {
-	p := placesOf(in)
-	return slices.ContainsFunc(in.Record(false).Views, func(v *facts.View) bool { return p.counts(v.Node, i) })
+// inEphemeralLists is like inLists for the viewers of ephemeral instances, and says why there are none.
+func (i *measurement) inEphemeralLists(in history.Input) conclude.Doubt {
+	if i.inLists(in, lapse.OfLists(in).Viewers) {
+		return conclude.Doubt{}
+	}
+	if _, zone := i.Name.Split(); zone == Subscribers {
+		return conclude.Doubtf(verdict.CauseUnobserved, "no subscriber got a list; to decide it, set load.subscribers")
+	}
+	return conclude.Doubtf(verdict.CauseUnobserved, "nobody listed an ephemeral service; to decide it, set "+
+		"load.ephemeral_clients, and load.observe_interval or load.subscribers")
 }
 
 func nobodyDied(in history.Input) conclude.Doubt {
@@ -124,163 +154,125 @@ func nobodyDied(in history.Input) conclude.Doubt {
 			"add {client: 1, from: 30s} to load.silences")
 }
 
-func deadListed(in history.Input, i *verdict.Impact) conclude.Doubt {
-	if why := inLists(i, in); why.Exists() {
+func ofKind(kind account.Kind) func(*account.Lapse) bool {
+	return func(l *account.Lapse) bool { return l.Kind == kind }
+}
+
+func deadListed(in history.Input, i *measurement) conclude.Doubt {
+	if why := i.inEphemeralLists(in); why.Exists() {
 		return why
 	}
-	if lists := Followed(in); len(lists.Deaths)+lists.Deregistrations == 0 {
+	if lists := lapse.OfLists(in); len(lists.Deaths)+lists.Deregistrations == 0 {
 		return nobodyDied(in)
 	}
-	type end struct {
-		conclude.InstanceAtNode
-		at time.Duration
-	}
-	died := map[end]time.Duration{} // a deregistration that is retried with success continues the lapse of its failure
-	for _, l := range Followed(in).Lapses {
-		switch place := (conclude.InstanceAtNode{ID: l.ID, Node: l.Holder}); l.Flaw {
-		case facts.FlawDead:
-			died[end{place, l.Span.To}] = l.Since
-			raiseTo(in, i, l, l.Since, "listed the dead instance")
-		case facts.FlawLingering:
-			raiseTo(in, i, l, cmp.Or(died[end{place, l.Since}], l.Since), "listed the deregistered instance")
-		}
-	}
+	i.raiseToLists(in, "listed the dead or deregistered instance", ofKind(account.Dead))
 	return conclude.Doubt{}
 }
 
-func deadHealthy(in history.Input, i *verdict.Impact) conclude.Doubt {
-	lists := Followed(in)
-	why := inLists(i, in)
+func deadHealthy(in history.Input, i *measurement) conclude.Doubt {
+	lists, why := lapse.OfLists(in), i.inEphemeralLists(in)
 	if lists.ServersDown+len(lists.Deaths)+lists.Deregistrations == 0 {
 		return cmp.Or(why, nobodyDied(in))
 	}
-	showsServers := lists.ServersDown > 0 && hasPersistentLists(in, i)
-	if why.Exists() && !showsServers {
+	if showsServers := lists.ServersDown > 0 && i.inLists(in, track.Of(in, false)); why.Exists() && !showsServers {
 		return why
 	}
-	for _, l := range lists.DeadHealthy {
-		raiseTo(in, i, l, l.Since, "listed as healthy the dead or deregistered instance")
-	}
+	i.raiseToLists(in, "listed as healthy the dead or deregistered instance", ofKind(account.DeadHealthy))
 	return conclude.Doubt{}
 }
 
 // unreachableListed measures for how long lists offered live instances behind a cut.
-func unreachableListed(in history.Input, i *verdict.Impact) conclude.Doubt {
-	if len(placesOf(in).beside) == 0 && !in.HasApplications() {
+func unreachableListed(in history.Input, i *measurement) conclude.Doubt {
+	if len(history.PlacesOf(in).Beside) == 0 && !in.HasApplications() {
 		return notMeasurable("all clients share one machine, so no cut can separate them; set cluster.zones")
 	}
-	if why := withLiveInstances(in, i); why.Exists() {
-		return why
+	why := withLiveInstances(in, i)
+	if !why.Exists() {
+		i.raiseToLists(in, "listed the unreachable instance", ofKind(account.Unreachable))
 	}
-	type key struct{}
-	for _, l := range history.Cached(in, key{}, offeredBehindCuts) {
-		raiseTo(in, i, l, l.Span.From, "listed the unreachable instance")
-	}
-	return conclude.Doubt{}
-}
-
-// offeredBehindCuts returns the lapses of unreachableListed, in a fixed order.
-func offeredBehindCuts(in history.Input) (all []facts.Lapse) {
-	lists, p := Followed(in), placesOf(in)
-	if len(p.cuts) == 0 {
-		return nil
-	}
-	holders := holdersOf(in, lists.Held)
-	for _, ofService := range holders {
-		slices.SortFunc(ofService, func(a, b holder) int { return cmp.Compare(a.name, b.name) })
-	}
-	for _, id := range facts.SortedKeys(lists.Live, facts.CompareIDs) {
-		for _, h := range holders[id.Service] {
-			link := [2]string{cmp.Or(p.beside[h.name], p.machines[h.name].Name), p.machines[lists.Owners[id]].Name}
-			var periods []facts.Span
-			for _, live := range lists.Live[id] {
-				periods = append(periods, live.Within(p.cuts[link])...)
-			}
-			if len(periods) > 0 {
-				all = append(all, h.offered(id, periods)...)
-			}
-		}
-	}
-	return all
+	return why
 }
 
 // liveWith measures a flaw of live instances. Only changeDelay counts the usual delay of a registration.
-func liveWith(flaw facts.Flaw, did string) measureFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
-		if why := withLiveInstances(in, i); why.Exists() {
-			return why
+func liveWith(kind account.Kind, did string) measureFunc {
+	return func(in history.Input, i *measurement) conclude.Doubt {
+		why := withLiveInstances(in, i)
+		if !why.Exists() {
+			i.raiseToLists(in, did, func(l *account.Lapse) bool { return l.Kind == kind && isUnusual(l) })
 		}
-		lists := Followed(in)
-		for _, l := range slices.Concat(lists.Lapses, lists.SkippedLive) {
-			if l.Flaw == flaw && unusual(l) {
-				raiseTo(in, i, l, l.Span.From, did)
-			}
-		}
-		return conclude.Doubt{}
+		return why
 	}
 }
 
-// withLiveInstances is like Impact.inLists, but also requires a live instance.
-func withLiveInstances(in history.Input, i *verdict.Impact) conclude.Doubt {
-	if why := inLists(i, in); why.Exists() || Followed(in).LiveDuring(facts.Span{To: facts.Never}) > 0 {
+// withLiveInstances is like inEphemeralLists, but also requires a live instance.
+func withLiveInstances(in history.Input, i *measurement) conclude.Doubt {
+	if why := i.inEphemeralLists(in); why.Exists() || lapse.OfLists(in).Living > 0 {
 		return why
 	}
 	return conclude.Doubtf(verdict.CauseNothingToJudge, "no ephemeral instance stayed registered for %s",
 		words.Bound(in.Bounds.Sync))
 }
 
-func emptyLists(in history.Input, i *verdict.Impact) conclude.Doubt {
+// emptyLists counts the empty lists that clients received from a viewer while that lacked a live instance.
+func emptyLists(in history.Input, i *measurement) conclude.Doubt {
 	if why := withLiveInstances(in, i); why.Exists() {
 		return why
 	}
-	if i.AtSubscribers == nil && !slices.ContainsFunc(in.Record(true).Views, (*facts.View).Received) {
+	received := receivedLists(in)
+	if i.AtSubscribers == nil && len(received) == 0 {
 		return conclude.Doubtf(verdict.CauseUnobserved,
-			"no client looked up or subscribed to an ephemeral service; to decide it, set "+
-				"load.subscribers")
+			"no client listed or subscribed to an ephemeral service; to decide it, set load.subscribers")
 	}
-	seen := map[*facts.View]bool{}
-	for _, l := range Followed(in).Lapses {
-		for _, v := range l.Lists {
-			if l.Flaw != facts.FlawMissing || !unusual(l) || len(v.Listed) > 0 || !v.Received() || seen[v] {
-				continue
-			}
-			if seen[v] = true; !placesOf(in).counts(v.Client, i) {
-				continue
-			}
-			count := &i.AtNodes
-			if v.Pushed() {
-				count = &i.AtSubscribers
-			}
-			*count = new(*cmp.Or(*count, new(0.0)) + 1)
-			i.Value++
-			if i.Worst == nil || v.Answered < i.Worst.T {
-				i.Worst = new(conclude.ViewEvidence(*v, l.ID, ""))
-				i.Worst.Text = fmt.Sprintf("%s got the first at %s", v.Client, words.Tenths(v.Answered))
-				i.Timer = timerOf(in, l)
-			}
+	missing := map[facts.Place][]*account.Lapse{}
+	for _, l := range lapse.OfLists(in).Lapses {
+		if at := (facts.Place{Service: l.Listing.Service, Node: l.Viewer}); l.Kind == account.Missing && isUnusual(l) {
+			missing[at] = append(missing[at], l)
 		}
 	}
+	for _, v := range received {
+		around := missing[facts.Place{Service: v.Service, Node: v.Node}]
+		at := slices.IndexFunc(around, func(l *account.Lapse) bool {
+			return len(v.Listed) == 0 && l.From <= v.Answered && (v.Answered < l.To || v == l.Listing.Last)
+		})
+		if at < 0 || !i.covers(history.PlacesOf(in).ZoneOf(v.Client), v.Pushed()) {
+			continue
+		}
+		l := around[at]
+		i.lapses = append(i.lapses, l)
+		i.raiseAt(l.Place, func(count float64) float64 { return count + 1 })
+		i.Value++
+		if i.Worst == nil || v.Answered < i.Worst.T {
+			i.Worst = new(listEvidence(l, v, "%s got the first at %s", v.Client, words.Tenths(v.Answered)))
+			i.Began, i.Ended = l.From, l.To
+			i.Timer = timerOf(in, l)
+		}
+	}
+	i.lapses = slices.Compact(i.lapses)
 	return conclude.Doubt{}
 }
 
-func changeDelay(in history.Input, i *verdict.Impact) conclude.Doubt {
-	why, persistent := inLists(i, in), in.Record(false)
-	if hasPersistentLists(in, i) {
-		why, i.AtNodes = conclude.Doubt{}, new(0.0)
+// receivedLists returns the lists of ephemeral instances that the load's clients got.
+func receivedLists(in history.Input) []*facts.View {
+	return slices.DeleteFunc(slices.Clone(in.Record(true).Views), func(v *facts.View) bool {
+		return !v.Received() || v.Service.IsSteady()
+	})
+}
+
+func changeDelay(in history.Input, i *measurement) conclude.Doubt {
+	why := i.inEphemeralLists(in)
+	if i.inLists(in, track.Of(in, false)) {
+		why = conclude.Doubt{}
 	}
-	if !why.Exists() && in.Record(true).AcknowledgedWrites()+persistent.AcknowledgedWrites() == 0 {
+	isWrite := func(a facts.Action) bool {
+		return a.Call != model.Heartbeat && a.Acknowledged() && !a.ID.Service.IsSteady()
+	}
+	if !why.Exists() && !slices.ContainsFunc(slices.Concat(in.Record(true).Actions, in.Record(false).Actions), isWrite) {
 		return conclude.Doubtf(verdict.CauseNothingToJudge, "no write was acknowledged")
 	}
-	ofPersistent := func(l facts.Lapse) bool { return l.Flaw.Class() == facts.FlawLost } // Outdated has their parts
-	lists, did := Followed(in), "did not show an acknowledged write of"
+	did := "did not show an acknowledged write of"
 	if in.HasApplications() {
 		did = "did not show the registration of"
 	}
-	for _, l := range append(slices.DeleteFunc(slices.Clone(lists.Lapses), ofPersistent), lists.Outdated...) {
-		awaitsWrite := l.Flaw != facts.FlawDead && l.Pending
-		if l.Flaw.Class() == facts.FlawLost || awaitsWrite {
-			raiseTo(in, i, l, l.Span.From, did)
-		}
-	}
+	i.raiseToLists(in, did, awaitsWrite)
 	return why
 }

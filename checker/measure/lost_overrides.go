@@ -9,7 +9,7 @@ import (
 
 	"muster/checker/facts"
 	"muster/checker/history"
-	"muster/checker/internal/reach"
+	"muster/checker/internal/track"
 	"muster/model"
 	"muster/model/words"
 )
@@ -37,14 +37,9 @@ type LostOverride struct {
 
 // lostOverrides returns the lost overrides in the order in which they were set.
 func lostOverrides(in history.Input) (all []LostOverride) {
-	overrides := overridesOf(in)
-	if len(overrides) == 0 {
-		return nil
-	}
-	views := slices.Concat(in.Record(true).Views, in.Record(false).Views)
-	held := heldLists(views, reach.Of(in).IsFromMember)
-	for _, o := range overrides {
-		if losses := o.lossesIn(held[o.id.Service]); len(losses) > 0 {
+	for _, o := range overridesOf(in) {
+		viewers := slices.Concat(track.Of(in, true)[o.id.Service], track.Of(in, false)[o.id.Service])
+		if losses := o.lossesIn(viewers); len(losses) > 0 {
 			all = append(all, o.describe(losses))
 		}
 	}
@@ -65,10 +60,10 @@ type loss struct {
 
 // lossesIn returns the holders that have lost an override, the earliest first. One that never had it counts only if
 // none had it.
-func (o *override) lossesIn(holders map[string][]*facts.View) (losses []loss) {
+func (o *override) lossesIn(viewers []track.Viewer) (losses []loss) {
 	tookEffect := false
-	for name, lists := range holders {
-		l := o.follow(name, lists)
+	for _, v := range viewers {
+		l := o.follow(v.Name, v.ListsOf(o.id.Key))
 		tookEffect = tookEffect || l.agreed
 		if l.first != nil {
 			losses = append(losses, l)
@@ -81,7 +76,7 @@ func (o *override) lossesIn(holders map[string][]*facts.View) (losses []loss) {
 	return losses
 }
 
-// follow compares an override with the lists of one holder, which are sorted by their answers.
+// follow compares an override with the lists of one holder, which are in order.
 func (o *override) follow(holder string, lists []*facts.View) loss {
 	l := loss{holder: holder}
 	start := sort.Search(len(lists), func(i int) bool { return lists[i].Answered > o.during.From })

@@ -3,6 +3,7 @@ package measure
 import (
 	"muster/checker/history"
 	"muster/checker/internal/conclude"
+	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -17,7 +18,7 @@ func notMeasurable(reason string, arguments ...any) conclude.Doubt {
 
 // unless returns a measure that is not measurable if hidden says so. A value above 0 disproves that, and counts.
 func unless(hidden func(history.Input) conclude.Doubt, measure measureFunc) measureFunc {
-	return func(in history.Input, i *verdict.Impact) conclude.Doubt {
+	return func(in history.Input, i *measurement) conclude.Doubt {
 		why := measure(in, i)
 		if impossible := hidden(in); impossible.Exists() && i.Value == 0 {
 			return impossible
@@ -77,7 +78,7 @@ func orDeclare(in history.Input, key string) string {
 
 // countOwners counts the ephemeral instances that belong to a connection, and the others.
 func countOwners(in history.Input) (connected, others int) {
-	for _, owner := range Followed(in).Owners {
+	for _, owner := range lapse.OfLists(in).Owners {
 		if reach.Of(in).UsesConnection(owner) {
 			connected++
 		} else {
@@ -101,7 +102,7 @@ func withLeader(in history.Input) conclude.Doubt {
 // unmeasuredPart says which part of an impact the run cannot show.
 func unmeasuredPart(in history.Input, name verdict.Property) conclude.Doubt {
 	isOfDead := name == "dead_listed" || name == "dead_healthy"
-	if isOfDead && in.HasApplications() && len(Followed(in).Deaths) == 0 {
+	if isOfDead && in.HasApplications() && len(lapse.OfLists(in).Deaths) == 0 {
 		return conclude.Doubtf(verdict.CauseNothingToJudge, "no provider died, so only deregistrations count")
 	}
 	if list, found := firstProtected(in); found && name == "live_unhealthy" {

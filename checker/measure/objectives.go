@@ -39,7 +39,7 @@ type Objectives struct {
 	Leaderless        *time.Duration `json:"leaderless_ns,omitempty"`
 }
 
-// ZoneObjectives are objectives that cover only the clients and the nodes of one zone.
+// ZoneObjectives are objectives that cover only the clients and the nodes of one zone, or only the Subscribers.
 type ZoneObjectives struct {
 	Zone   string     `json:"zone"`
 	Limits Objectives `json:"limits" example:"{write_outage: 5s}"`
@@ -89,8 +89,7 @@ func (o Objectives) Loosened(other Objectives) Objectives {
 }
 
 // Judge compares the impact with a limit in its unit. name is the kind's own, or that for one zone.
-func (k impactKind) Judge(whole history.Input, name verdict.Property, limit float64) verdict.Verdict {
-	in := whole.Roaming()
+func (k impactKind) Judge(in history.Input, name verdict.Property, limit float64) verdict.Verdict {
 	bound := verdict.FormatImpact(limit, k.Unit)
 	if k.Unit == verdict.UnitTime {
 		bound = words.Bound(fromMilliseconds(limit))
@@ -100,15 +99,15 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 		Guarantee: fmt.Sprintf("%s is at most %s. No fault allows a higher value.",
 			words.Capitalized(ImpactMeaning(name)), bound),
 	}
-	impact, why := k.of(whole, name)
+	impact, why := k.of(in, name)
 	if why.Exists() {
 		return conclude.UndecidedBy(v, why)
 	}
 	if why := beyondReach(in, k.Name, limit); why.Exists() && impact.Value <= limit {
 		return conclude.UndecidedBy(v, why)
 	}
-	v.Objective.Measured = &impact
-	measured := fmt.Sprintf("%s, for a limit of %s", impact, bound)
+	v.Objective.Measured = &impact.Impact
+	measured := fmt.Sprintf("%s, for a limit of %s", impact.Impact, bound)
 	looksEqual := verdict.FormatImpact(impact.Value, k.Unit) == verdict.FormatImpact(limit, k.Unit)
 	if impact.Value > limit && looksEqual && !impact.NeverRecovered {
 		measured = fmt.Sprintf("%s, for a limit of %s", words.Bound(fromMilliseconds(impact.Value)), bound)
@@ -118,9 +117,9 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 	}
 	var lacking conclude.Doubt
 	if needs := evidence[k.Name]; needs != nil {
-		lacking = needs(in, &impact)
+		lacking = needs(in, impact)
 	}
-	switch unobserved, isUnobserved := k.unobserved(whole); {
+	switch unobserved, isUnobserved := k.unobserved(in, name); {
 	case impact.Value > limit:
 		return conclude.Violated(v, verdict.CauseOverLimit, "%s", measured)
 	case in.Run.Interrupted != "":
@@ -129,7 +128,7 @@ func (k impactKind) Judge(whole history.Input, name verdict.Property, limit floa
 		v.Objective.Measured = nil
 		return conclude.UndecidedBy(v, lacking)
 	case isUnobserved:
-		return conclude.Undecided(v, verdict.CauseUnobserved, "%s; %s", unobserved, adviceOnUnobserved(whole))
+		return conclude.Undecided(v, verdict.CauseUnobserved, "%s; %s", unobserved, adviceOnUnobserved(in))
 	case impact.UpTo > limit:
 		remedy := "set load.steady_calls.roaming_interval to 250ms"
 		if load, _ := in.Load(); load.Variety.QuietFor > 0 {

@@ -6,6 +6,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/allowed"
+	"muster/checker/internal/lapse"
 	"muster/model"
 )
 
@@ -18,9 +19,9 @@ func alwaysProtected(in history.Input) bool {
 	if effective, _ := facts.FaultsByEffect(in.Plan); len(effective) > 0 {
 		firstFault = effective[0].At
 	}
-	lists, found := Followed(in), false
+	lists, found := lapse.OfLists(in), false
 	for id := range lists.Owners {
-		if len(lists.Held[id.Service]) == 0 {
+		if len(lists.Viewers[id.Service]) == 0 {
 			continue
 		}
 		since := facts.Never
@@ -46,7 +47,7 @@ func firstProtected(in history.Input) (_ facts.View, found bool) {
 	for _, v := range in.Record(true).Views {
 		service := m.Services[v.Service]
 		protects := func(w facts.Action) bool { return w.Invoked <= v.Answered && thresholdOf(w) > 0 }
-		if service == nil || !slices.ContainsFunc(service.Settings.Writes, protects) {
+		if service == nil || v.Service.IsSteady() || !slices.ContainsFunc(service.Settings.Writes, protects) {
 			continue
 		}
 		if slices.ContainsFunc(v.Listed, func(i model.Instance) bool { return !i.Healthy }) {

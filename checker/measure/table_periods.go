@@ -3,7 +3,6 @@ package measure
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,120 +15,93 @@ import (
 	"muster/model/words"
 )
 
-// This file divides a run into periods, and the nodes of a period into sides.
+// This file divides a run into periods, chooses the worst, and divides its nodes into sides.
 //
 //	partition    |==========|             |=====|
-//	clock             |=========================================
-//	periods      [          ][   after   ][     ][    after    ]
-
-// step is a fault or a routine operation that had an effect.
-type step struct {
-	run.Injection
-	during facts.Span
-	// isInstant is set if it took no time, such as a reset, or a kill with an immediate restart.
-	isInstant bool
-}
+//	clock             |=====================|
+//	periods      [    ][    ][           ][ ][  ][  the last column  ]
 
 // stops reports whether a step keeps its machines from running for some time.
-func (s step) stops() bool { return s.Kind.Stops() && !s.isInstant }
+func stops(s history.Step) bool { return s.Kind.Stops() && !s.IsInstant }
 
 // divides reports whether a step stops machines or cuts links for some time.
-func (s step) divides() bool {
-	cuts := s.Kind.Cuts() && !s.isInstant
-	return cuts || s.stops()
+func divides(s history.Step) bool { return s.Kind.Cuts() && !s.IsInstant || stops(s) }
+
+// period is a time in which no step begins or ends.
+type period struct {
+	facts.Span
+	// steps are those in force.
+	steps []history.Step
 }
 
-// resembles reports whether two steps divide the nodes in the same way.
-func (s step) resembles(other step) bool {
-	sameManner := s.Kind == other.Kind && s.isInstant == other.isInstant && s.Partial() == other.Partial()
-	return sameManner && slices.Equal(s.Machines, other.Machines) &&
-		slices.EqualFunc(s.Sides, other.Sides, slices.Equal) && maps.EqualFunc(s.Links, other.Links, slices.Equal)
-}
-
-// stepsOf returns the steps in order. An instant one counts until the next, but at most for Bounds.Converge. The caller
-// must not change the result.
-func stepsOf(in history.Input) []step {
-	type key struct{}
-	return history.Cached(in, key{}, func(in history.Input) (all []step) {
-		byTime, _ := facts.Grouped(in.Plan.Injections, func(s run.Injection) time.Duration { return s.At }, cmp.Compare)
-		for _, s := range in.Plan.Injections {
-			beginsOperation := s.Kind.IsOperation() && !s.Ends()
-			acts := s.Harms() || beginsOperation
-			if acts && s.HadEffect && s.Skipped == "" && s.At < in.End() {
-				during := facts.Span{From: s.At, To: min(endOfStep(s, byTime[s.Until]), in.End())}
-				all = append(all, step{Injection: s, during: during, isInstant: during.Length() <= 0})
-			}
-		}
-		slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.At, b.At) })
-		for i, s := range all {
-			if !s.isInstant {
-				continue
-			}
-			all[i].during.To = min(s.At+in.Bounds.Converge, in.End())
-			if next := slices.IndexFunc(all[i:], func(later step) bool { return later.At > s.At }); next >= 0 {
-				all[i].during.To = min(all[i].during.To, all[i+next].At)
-			}
-		}
-		return all
-	})
-}
-
-// endOfStep returns when a step's remedy began, given the steps at its end. A live restart is recorded only once the
-// node serves again.
-func endOfStep(s run.Injection, atItsEnd []run.Injection) time.Duration {
-	for _, remedy := range atItsEnd {
-		if remedy.Ends() && !remedy.Kind.IsOperation() && remedy.Began > s.At {
-			return remedy.Began
-		}
+// periodsOf returns the periods from the first step to the end of a run, or else the whole run.
+func periodsOf(in history.Input) (all []period) {
+	later, changes := history.Steps(in), []time.Duration{in.End()}
+	if len(later) == 0 {
+		return []period{{Span: facts.Span{To: in.End()}}}
 	}
-	return facts.InForce(s).To
-}
-
-// periodsOf returns the periods in order. Each begins with a step or with new sides, and lasts until the steps that
-// began in it are over, or until the sides change.
-func periodsOf(steps []step) (all []facts.Span) {
-	var changes []time.Duration
-	var spans, divided []facts.Span
-	for _, s := range steps {
-		spans = append(spans, s.during)
-		if s.divides() {
-			changes = append(changes, s.during.From, s.during.To)
-			divided = append(divided, s.during)
-		}
+	for _, s := range later {
+		changes = append(changes, s.During.From, s.During.To)
 	}
-	slices.Sort(changes)
-	for _, period := range facts.Joined(divided) {
-		first, _ := slices.BinarySearch(changes, period.From)
-		for _, change := range changes[first:] {
-			if change >= period.To {
-				break
-			}
-			spans = append(spans, facts.Span{From: change, To: period.To})
+	changes = slices.Compact(slices.Sorted(slices.Values(changes)))
+	var inForce []history.Step
+	for n, from := range changes[:len(changes)-1] {
+		for ; len(later) > 0 && later[0].During.From <= from; later = later[1:] {
+			inForce = append(slices.Clip(inForce), later[0])
 		}
-	}
-	slices.SortStableFunc(spans, func(a, b facts.Span) int { return cmp.Compare(a.From, b.From) })
-	for _, period := range spans {
-		next, _ := slices.BinarySearch(changes, period.From+1)
-		if next < len(changes) {
-			period.To = min(period.To, changes[next])
-		}
-		if last := len(all) - 1; last >= 0 && period.From < all[last].To {
-			all[last].To = max(all[last].To, period.To)
-		} else {
-			all = append(all, period)
-		}
+		inForce = slices.DeleteFunc(slices.Clone(inForce), func(s history.Step) bool { return s.During.To <= from })
+		all = append(all, period{facts.Span{From: from, To: changes[n+1]}, inForce})
 	}
 	return all
+}
+
+// worstOf returns the period in which the clients had the longest outage, if any was longer than an ordinary failover.
+// Otherwise it returns the one in which the running nodes failed calls or were late for longest, summed over rows and
+// nodes.
+func worstOf(periods []period, lapses []*account.Lapse) period {
+	type track struct {
+		account.Row
+		place  account.Place
+		viewer string
+	}
+	spans := map[track][]facts.Span{}
+	for _, l := range lapses {
+		if !l.IsExpiry() && l.Use != account.Others {
+			key := track{l.Row, l.Place, l.Viewer}
+			spans[key] = append(spans[key], l.Span())
+		}
+	}
+	for key, own := range spans {
+		spans[key] = facts.Joined(own)
+	}
+	var worst period
+	var worstOutage, worstSum time.Duration = -1, 0
+	for _, p := range periods {
+		var outage, sum time.Duration
+		for key, own := range spans {
+			for _, part := range p.Within(own) {
+				if key.place == account.AtClients && part.Length() >= facts.LongOutage {
+					outage = max(outage, part.Length())
+				} else if key.place != account.AtClients && stateOf(p.steps, key.viewer) == "" {
+					sum += part.Length()
+				}
+			}
+		}
+		if cmp.Or(cmp.Compare(outage, worstOutage), cmp.Compare(sum, worstSum)) > 0 {
+			worst, worstOutage, worstSum = p, outage, sum
+		}
+	}
+	return worst
 }
 
 // maxSides is how many sides fit a terminal.
 const maxSides = 3
 
 // sidesDuring groups the nodes that the steps of a period treat in the same way, the least affected first.
-func sidesDuring(in history.Input, steps []step, period facts.Span) (sides []account.Column) {
-	dividesNodes := func(s step) bool { return s.divides() && facts.HitsNode(in.Run, s.Injection) }
+func sidesDuring(in history.Input, steps []history.Step, period facts.Span) (sides []account.Column) {
+	dividesNodes := func(s history.Step) bool { return divides(s) && facts.HitsNode(in.Run, s.Injection) }
 	if slices.ContainsFunc(steps, dividesNodes) {
-		steps = slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return !s.divides() })
+		steps = slices.DeleteFunc(slices.Clone(steps), func(s history.Step) bool { return !divides(s) })
 	}
 	members := membersDuring(in, period)
 	with, places := facts.Grouped(members, func(node string) string { return placeOf(steps, node) }, strings.Compare)
@@ -159,7 +131,7 @@ func membersDuring(in history.Input, period facts.Span) []string {
 }
 
 // placeOf returns a key that two nodes share if some steps treat them in the same way.
-func placeOf(steps []step, node string) (place string) {
+func placeOf(steps []history.Step, node string) (place string) {
 	if state := stateOf(steps, node); state != "" {
 		return string(state)
 	}
@@ -174,10 +146,10 @@ func placeOf(steps []step, node string) (place string) {
 }
 
 // stateOf returns account.Down or account.Paused if one of some steps stops a node, and otherwise "".
-func stateOf(steps []step, node string) (state account.Role) {
+func stateOf(steps []history.Step, node string) (state account.Role) {
 	for _, s := range steps {
 		switch {
-		case !s.stops() || !slices.Contains(s.Machines, node):
+		case !stops(s) || !slices.Contains(s.Machines, node):
 		case !s.Kind.Has(run.Pauses):
 			return account.Down
 		default:
@@ -188,7 +160,7 @@ func stateOf(steps []step, node string) (state account.Role) {
 }
 
 // roleOf returns the role of the nodes of one side.
-func roleOf(in history.Input, steps []step, nodes []string, period facts.Span) account.Role {
+func roleOf(in history.Input, steps []history.Step, nodes []string, period facts.Span) account.Role {
 	if state := stateOf(steps, nodes[0]); state != "" {
 		return state
 	}
@@ -196,7 +168,7 @@ func roleOf(in history.Input, steps []step, nodes []string, period facts.Span) a
 	e := &g.Epochs[g.At(period.From+period.Length()/2)]
 	reached := e.PossiblePeers[g.Numbers[nodes[0]]]
 	isMember := e.Members.Has(g.Numbers[nodes[0]])
-	cutsAllPorts := !slices.ContainsFunc(steps, step.Partial)
+	cutsAllPorts := !slices.ContainsFunc(steps, history.Step.Partial)
 	isApart := isMember && cutsAllPorts && slices.Equal(g.NamesOf(reached), nodes)
 	sameMembers := e.Members == g.Epochs[g.At(period.From)].Members // a new member may not have its vote yet
 	switch {
@@ -206,7 +178,7 @@ func roleOf(in history.Input, steps []step, nodes []string, period facts.Span) a
 		return account.CutOff
 	case isApart && 2*len(nodes) <= e.Members.Size():
 		return account.Minority
-	case slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(s.Machines, nodes[0]) }):
+	case slices.ContainsFunc(steps, func(s history.Step) bool { return slices.Contains(s.Machines, nodes[0]) }):
 		return account.Targeted
 	}
 	return account.Untargeted

@@ -10,6 +10,7 @@ import (
 	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/history"
+	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
 	"muster/model"
 	"muster/model/run"
@@ -25,20 +26,20 @@ import (
 // A node that is down or starting has no list. Nor has one that refuses a poll which reaches it. Those are outages.
 
 // unobservedIn returns Account.Unobserved.
-func unobservedIn(whole history.Input) []account.Unobserved {
+func unobservedIn(in history.Input) []account.Unobserved {
 	type key struct{}
-	return history.Cached(whole, key{}, func(in history.Input) (all []account.Unobserved) {
+	return history.Cached(in, key{}, func(in history.Input) (all []account.Unobserved) {
 		g := reach.Of(in)
 		if g.Load.ObserveInterval == 0 { // lists are then rare by the user's choice
 			return nil
 		}
 		longGap := max(in.Bounds.Sync, 2*g.Load.ObserveInterval)
-		lookUps := selected(countedIn(in).all, func(o *model.Operation) bool {
-			return isPoll(o) || o.Invoked.Call == model.Query
+		lists := facts.Selected(lapse.Counted(in), func(o *model.Operation) bool {
+			return o.Invoked.Call == model.Observe || o.Invoked.Call == model.Query
 		})
-		byNode, nodes := facts.Grouped(lookUps, history.NodeOf, strings.Compare)
+		byNode, nodes := facts.Grouped(lists, history.NodeOf, strings.Compare)
 		for _, name := range nodes {
-			if !slices.ContainsFunc(byNode[name], isPoll) {
+			if !slices.ContainsFunc(byNode[name], func(o *model.Operation) bool { return o.Invoked.Call == model.Observe }) {
 				continue
 			}
 			for _, gap := range gapsBetweenLooks(in, name, byNode[name], longGap) {
@@ -54,18 +55,18 @@ func unobservedIn(whole history.Input) []account.Unobserved {
 	})
 }
 
-// gapsBetweenLooks returns the long times between the look-ups that reached a node, and after the last.
+// gapsBetweenLooks returns the long times between the lists that reached a node, and after the last.
 func gapsBetweenLooks(
-	in history.Input, name string, lookUps []*model.Operation, longGap time.Duration,
+	in history.Input, name string, lists []*model.Operation, longGap time.Duration,
 ) (gaps []facts.Span) {
 	g := reach.Of(in)
 	end := in.End()
-	ofNetwork := slices.DeleteFunc(slices.Clone(stepsOf(in)), func(s step) bool {
+	ofNetwork := slices.DeleteFunc(slices.Clone(history.Steps(in)), func(s history.Step) bool {
 		return s.Kind.Family() != run.NetworkFamily && !s.Kind.Cuts()
 	})
 	node, known := g.Numbers[name]
-	seen := lookUps[0].Invoked.T
-	for _, o := range lookUps {
+	seen := lists[0].Invoked.T
+	for _, o := range lists {
 		reaches := func(e *reach.Epoch) bool {
 			reached := e.ReachedNodes[g.Homes[o.Invoked.Client]]
 			if !known { // behind a load balancer
@@ -74,8 +75,8 @@ func gapsBetweenLooks(
 			return reached.Has(node)
 		}
 		isAnswered := o.Completed.Phase == model.OK || o.Completed.Status != 0
-		took := facts.Span{From: o.Invoked.T, To: max(o.Invoked.T, o.Completed.T)}
-		meetsCall := func(s step) bool { return s.during.Overlaps(took) }
+		took := facts.Took(o)
+		meetsCall := func(s history.Step) bool { return s.During.Overlaps(took) }
 		if !isAnswered && !g.Always(took, reaches) && slices.ContainsFunc(ofNetwork, meetsCall) {
 			continue
 		}
@@ -124,7 +125,7 @@ func adviceOnUnobserved(in history.Input) string {
 		})
 	}
 	var named []string
-	for _, s := range stepsOf(in) {
+	for _, s := range history.Steps(in) {
 		blinds := func(u account.Unobserved) bool {
 			hinders := s.Kind.Stops() && hitsClients(s.Machines...)
 			for from, receivers := range s.Links {
@@ -135,7 +136,7 @@ func adviceOnUnobserved(in history.Input) string {
 					}
 				}
 			}
-			return hinders && s.during.From < u.To && u.From <= s.during.To
+			return hinders && s.During.From < u.To && u.From <= s.During.To
 		}
 		if slices.ContainsFunc(unobservedIn(in), blinds) {
 			named = append(named, fmt.Sprintf("%q at %s", s.Text, words.Tenths(s.At)))

@@ -54,7 +54,7 @@ type Failure struct {
 func NewSample(r run.Run, verdicts []verdict.Verdict, figures measure.Figures) Sample {
 	s := Sample{Seed: r.Seed, Replay: r.Replay, TwoPaths: figures.Paths != nil && figures.Paths.TwoPaths}
 	if r.Interrupted == "" {
-		s.Figures = figures.Values()
+		s.Figures = figures.Values
 		s.Untested = exit.WhyUntested(verdicts)
 	}
 	for _, f := range signature.Failures(r, true, verdicts) {

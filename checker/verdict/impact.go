@@ -30,8 +30,9 @@ type Impact struct {
 	AtSubscribers *float64 `json:"at_subscribers,omitempty"`
 	// Worst describes the worst or the first case. It is nil if there is none.
 	Worst *Evidence `json:"worst,omitempty"`
-	// Began is when that case began.
+	// Began and Ended are the times of that case.
 	Began time.Duration `json:"began_ns,omitempty"`
+	Ended time.Duration `json:"ended_ns,omitempty"`
 	// Path is "raft" or "distro" for the worst outage or latency of a system with both paths.
 	Path string `json:"path,omitempty"`
 	// Timer is set if a node logged the effect of a timer as that case began or ended.

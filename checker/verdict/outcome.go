@@ -68,6 +68,8 @@ type Verdict struct {
 	Excused []Excuse `json:"excused,omitempty"`
 	// Unchecked says why an expected verdict that holds could not check a part of its property. Reason says so, too.
 	Unchecked string `json:"unchecked,omitempty"`
+	// Cases are what the checker has rejected or excused. They are removed once the run's lapses have their standings.
+	Cases []Case `json:"-"`
 	// Unjudged says which calls failed, and for how long, under a fault for which the system promises nothing. Reason
 	// says so, too.
 	Unjudged string `json:"unjudged,omitempty"`

@@ -95,27 +95,15 @@ type Excuse struct {
 	Lists int `json:"lists"`
 	// First is the earliest excused list, or the first excused goroutine.
 	First Evidence `json:"first"`
-	// Length is how long the longest excused outage or wrong list lasted, as the run's account has it. It is 0 for what
-	// has no length, such as an exit.
+	// Length is that of the longest lapse that it excuses. It is 0 for what has no length, such as an exit.
 	Length time.Duration `json:"length_ns,omitempty"`
-
-	// sightings is a pointer, so that excuses stay comparable.
-	sightings *[]Evidence
 }
 
-// AddSighting notes a list or a call that an excuse covers, until TakeSightings is called.
-func AddSighting(e *Excuse, seen Evidence) {
-	if e.sightings == nil {
-		e.sightings = new([]Evidence)
-	}
-	*e.sightings = append(*e.sightings, seen)
-}
-
-// TakeSightings returns what AddSighting has noted, and removes it from the excuse.
-func TakeSightings(e *Excuse) (all []Evidence) {
-	if e.sightings != nil {
-		all = *e.sightings
-		e.sightings = nil
-	}
-	return all
+// Case is one list or call that a checker has rejected, or that a tolerance has excused.
+type Case struct {
+	// Evidence identifies it. It was wrong from From to To, as far as the checker knows.
+	Evidence
+	From, To time.Duration
+	// Tolerance is empty for a violation.
+	Tolerance Tolerance
 }

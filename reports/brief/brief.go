@@ -47,6 +47,8 @@ type Item struct {
 	At time.Duration
 	// Text says what clients suffered. Example, Limit, Blame and Violates are further sentences, and may be empty.
 	Text, Example, Limit, Blame, Violates string
+	// Link opens it in the timeline of the run's page. It may be empty.
+	Link string
 	// Output holds lines that the program at fault printed.
 	Output []string
 	Before verdict.Before
@@ -173,7 +175,10 @@ func ofVerdict(v verdict.Verdict) Item {
 		if o := v.Objective; o != nil && o.Measured != nil && o.Measured.Timer != nil {
 			text = sentence(text) + " " + o.Measured.Timer.String()
 		}
-		return Item{Label: Missed, Objective: string(v.Property), At: at, Text: sentence(text), Before: v.Before}
+		return Item{
+			Label: Missed, Objective: string(v.Property), At: at, Text: sentence(text), Before: v.Before,
+			Link: opening.LinkToImpact(cmp.Or(v.Objective, &verdict.Objective{}).Measured),
+		}
 	}
 	if at > 0 {
 		evidence = "At " + words.Tenths(at) + ": " + evidence
@@ -249,6 +254,7 @@ func ofIncident(i verdict.Incident) Item {
 		Label: string(i.Kind), At: i.From, Text: i.Harm(), Blame: i.Blame(), Output: i.Output, Before: i.Before,
 		Violates: strings.TrimSpace("Violates " + words.ListOf(names) + ". " + i.Unlike),
 	}
+	item.Link = opening.LinkToEvidence(i.Evidence, facts.Span{From: i.From, To: i.To}, item.Text)
 	if i.What != "" {
 		item.Example = sentence("Example: " + i.Evidence.Text)
 	}

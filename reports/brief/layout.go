@@ -29,7 +29,7 @@ func (b Brief) Screen(title string, rows ...Row) []string {
 		table = append(words.Hanging("  ", b.Table.Caption, words.Width), table...)
 	}
 	lines := words.Hanging("", heading, words.Width)
-	for _, part := range [][]string{opening.Labelled("faults", faults...), table, b.itemLines(), b.lastLines(rows)} {
+	for _, part := range [][]string{b.itemLines(), opening.Labelled("faults", faults...), table, b.lastLines(rows)} {
 		if len(part) > 0 {
 			lines = append(append(lines, ""), part...)
 		}

@@ -1,6 +1,7 @@
 package opening
 
 import (
+	"cmp"
 	"fmt"
 
 	"muster/checker/account"
@@ -27,11 +28,12 @@ func requestsCell(r account.Requests) Cell {
 	case r.Failed == 0:
 		return plain(worked, "all succeeded").inFull("all %d succeeded", r.Sent)
 	case r.Failed == r.Sent:
-		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", r.Sent)
+		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", r.Sent).of(r.Worst)
 	}
-	return timed(impaired, "some failed for", r.Outage).
-		inFull("%d of %d failed, for up to %s", r.Failed, r.Sent, Length(r.Outage)).
-		orElse("%d/%d failed, %s", r.Failed, r.Sent, Length(r.Outage))
+	outage := cmp.Or(r.Worst, &account.Lapse{}).Length()
+	return timed(impaired, "some failed for", outage).
+		inFull("%d of %d failed, for up to %s", r.Failed, r.Sent, Length(outage)).
+		orElse("%d/%d failed, %s", r.Failed, r.Sent, Length(outage)).of(r.Worst)
 }
 
 // ofApplications returns the remarks about the applications.

@@ -4,17 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/verdict"
+	"muster/model"
 	"muster/model/words"
+	"muster/reports/timeline"
 )
 
 // Cell says what one row did in one column.
 type Cell struct {
-	Text  string
+	Text string
+	// Parts are those of Text, each with the link to its lapse. There are none if the cell has no lapse.
+	Parts []Linked
 	state state
 	// narrow, if set, replaces Text where room is short.
 	narrow string
@@ -23,13 +28,43 @@ type Cell struct {
 	took time.Duration
 }
 
+// of returns the cell with a link from its text to a lapse, which may be nil.
+func (c Cell) of(l *account.Lapse) Cell {
+	if l != nil {
+		c.Parts = []Linked{{c.Text, LinkTo(*l, c.Text)}}
+	}
+	return c
+}
+
+// during is like of for the calls of some nodes, or the leadership, in a period.
+func (c Cell) during(period facts.Span, nodes ...string) Cell {
+	focus := timeline.Focus{From: period.From, To: period.To, Viewers: known(nodes), Label: c.Text}
+	c.Parts = []Linked{{c.Text, timeline.Link(focus)}}
+	return c
+}
+
+// and joins two cells. The result has the gist of the worse.
+func (c Cell) and(next Cell) Cell {
+	both := slices.MaxFunc([]Cell{c, next}, compareCells).inFull("%s; %s", c.Text, next.Text).
+		orElse("%s; %s", c.narrowed(), next.narrowed())
+	both.Parts = slices.Concat(c.AllParts(), next.AllParts())
+	return both
+}
+
+// AllParts returns Parts, or else the text without a link.
+func (c Cell) AllParts() []Linked {
+	if len(c.Parts) == 0 {
+		return []Linked{{Text: c.Text}}
+	}
+	return c.Parts
+}
+
 // state orders cells from the best to the worst.
 type state int
 
 const (
 	unknown state = iota
 	worked
-	untried
 	impaired
 	stopped
 	stuck
@@ -38,7 +73,7 @@ const (
 // Mood returns the cell's CSS class.
 func (c Cell) Mood() string {
 	return [...]string{
-		unknown: "quiet", worked: "good", untried: "quiet", impaired: "unsure", stopped: "bad", stuck: "bad",
+		unknown: "quiet", worked: "good", impaired: "unsure", stopped: "bad", stuck: "bad",
 	}[c.state]
 }
 
@@ -89,173 +124,194 @@ func Length(d time.Duration) string {
 
 func leaderCell(c account.Column) Cell {
 	l := c.Leader
+	vacancy := l.Vacancy.Length()
 	switch {
 	case c.Role == account.Down || c.Role == account.Paused:
 		return Cell{}
 	case l.Node == "":
-		return timed(stopped, "no leader for", cmp.Or(l.Whole, l.Vacant))
+		return timed(stopped, "no leader for", vacancy).during(l.Vacancy)
 	case slices.Contains(c.Nodes, l.Node):
 	case c.Role == account.CutOff || c.Role == account.Minority:
 		return plain(stopped, "no leader")
 	default:
 		return Cell{}
 	}
-	switch {
+	switch took := l.ElectedAt - c.From; {
 	case l.Elections > 1:
-		return timed(impaired, "new leader in", l.Vacant).
-			inFull("%d elections of up to %s", l.Elections, Length(l.Vacant))
+		return timed(impaired, "no leader for", vacancy).
+			inFull("%d elections, no leader for up to %s", l.Elections, Length(vacancy)).
+			orElse("%d elections", l.Elections).during(l.Vacancy)
 	case l.Elections == 1:
-		return timed(impaired, "new leader in", l.Vacant).inFull("%s elected in %s", l.Node, Length(l.Vacant))
-	case l.Vacant > 0:
-		return timed(impaired, "no leader for", l.Vacant)
+		return timed(impaired, "new leader after", took).inFull("%s elected after %s", l.Node, Length(took)).
+			during(facts.Span{From: c.From, To: l.ElectedAt}, l.Node)
+	case vacancy > 0:
+		return timed(impaired, "no leader for", vacancy).during(l.Vacancy)
 	}
 	return plain(worked, "same leader").inFull("%s stayed leader", l.Node)
 }
 
 // cellOf words the calls of a cell, and what their lists showed.
 func cellOf(cell account.Cell, c account.Column) Cell {
-	calls := callsCell(cell, c)
-	switch {
-	case calls.state >= stopped:
-	case len(cell.Unconfirmed) > 0:
-		calls = plain(stopped, "a node's last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
-	case len(cell.Untried) > 0 && calls.state == worked:
-		calls = plain(untried, "a node not tried").inFull("not tried at %s", namesOf(cell.Untried))
-	case len(cell.Untried) > 0 && cell.Back != nil:
-		calls = calls.inFull("%s; not tried at %s", calls.Text, namesOf(cell.Untried))
+	lists := listsCell(cell, c)
+	if cell.Use == account.Subscribers {
+		if !cell.HasSubscribers && lists.state == worked && lists.took == 0 {
+			return plain(unknown, "none here")
+		}
+		return lists
 	}
-	switch {
-	case cell.Use != account.Lists:
+	switch calls := callsCell(cell, c); {
+	case cell.Use != account.Lists || !cell.WasServed():
 		return calls
-	case cell.Flawed == nil && calls.state == worked && cell.Back == nil:
-		return plain(worked, "up to date")
-	case cell.Flawed == nil:
+	case calls.state == worked:
+		return lists
+	case lists.took == 0:
 		return calls
+	default:
+		return calls.and(lists)
 	}
-	lists := listsCell(*cell.Flawed, c)
-	if calls.state >= impaired {
-		return slices.MaxFunc([]Cell{lists, calls}, compareCells).inFull("%s; %s", calls.narrowed(), lists.narrowed())
-	}
-	return lists
 }
 
 func callsCell(cell account.Cell, c account.Column) Cell {
-	total := cell.Calls()
 	switch {
 	case len(cell.Stuck) > 0:
-		return stuckCell(cell)
-	case !cell.WasTried():
-		return plain(unknown, "no calls")
-	case !cell.WasServed():
-		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", total)
+		return stuckCell(cell.Stuck)
+	case cell.Calls() > 0 && !cell.WasServed():
+		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", cell.Calls()).during(cell.Failing, c.Nodes...)
 	case len(cell.Stopped) > 0:
-		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped))
-	case cell.Back != nil && isMostlyIdle(cell.Back):
-		return lateTryCell(countedCell(cell, c), cell.Back)
-	case cell.Back != nil && cell.Back.Idle > 0:
-		return timed(impaired, backWithin, cell.Back.After)
-	case cell.Back != nil:
-		return timed(impaired, backAfter, cell.Back.After)
-	case cell.Ongoing:
-		return outageCell(stopped, cell, c)
+		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped)).
+			during(cell.Failing, cell.Stopped...)
+	case len(cell.Unconfirmed) > 0:
+		return plain(stopped, "a node's last call failed").inFull("last call to %s failed", namesOf(cell.Unconfirmed))
+	case cell.Calls() == 0:
+		return plain(unknown, "no calls")
+	case cell.Recovery != nil:
+		return recoveryCell(cell, c)
 	}
 	return countedCell(cell, c)
 }
 
-func stuckCell(cell account.Cell) Cell {
+func stuckCell(lapses []*account.Lapse) Cell {
 	text := verdict.NeverRecovered
-	if cell.StuckKind != "" {
-		text = cell.StuckKind.Noun() + "s " + text
+	var nodes []string
+	for _, l := range lapses {
+		nodes = append(nodes, l.Viewer)
 	}
-	if len(known(cell.Stuck)) > 0 {
-		text += " at " + namesOf(cell.Stuck)
+	first := lapses[0]
+	isOther := func(l *account.Lapse) bool { return !l.Calls.IsPartial || callsOf(l) != callsOf(first) }
+	if !slices.ContainsFunc(lapses, isOther) {
+		text = callsOf(first) + " " + text
 	}
-	if back := cell.OthersBack; back != nil {
-		text += fmt.Sprintf("; %s %s at %s", backAfter, Length(back.After), namesOf(back.Nodes))
+	if len(known(nodes)) > 0 {
+		text += " at " + namesOf(words.SortedNames(nodes))
 	}
-	return plain(stuck, verdict.NeverRecovered).inFull("%s", text)
+	return plain(stuck, verdict.NeverRecovered).inFull("%s", text).of(first)
 }
 
-// isMostlyIdle reports whether the time of a recovery says more about the clients than about the nodes.
-func isMostlyIdle(r *account.Recovery) bool { return r.Idle >= facts.LongOutage && 2*r.Idle > r.After }
-
-// lateTryCell adds to a cell that some nodes were left alone before their first success.
-func lateTryCell(counted Cell, r *account.Recovery) Cell {
-	note := fmt.Sprintf(" (%s first tried after %s)", namesOf(r.Nodes), Length(r.Idle))
-	if counted.state != worked {
-		note = fmt.Sprintf("; %s served by %s", namesOf(r.Nodes), Length(r.After))
+// callsOf names the kind of calls that a partial lapse is about.
+func callsOf(l *account.Lapse) string {
+	if !l.Calls.IsPartial || len(l.Calls.Kinds) == 0 {
+		return ""
 	}
-	return counted.inFull("%s%s", counted.Text, note).orElse("%s", counted.narrowed())
+	return l.Calls.Kinds[0].Noun() + "s"
+}
+
+// qualified adds the calls and the nodes to the text about one lapse of a cell, unless it is about all of them.
+func qualified(shown Cell, l *account.Lapse, cell account.Cell) Cell {
+	text := strings.TrimSpace(callsOf(l) + " " + shown.Text)
+	if len(known(cell.OnlyAt)) > 0 {
+		text += " at " + namesOf(cell.OnlyAt)
+	}
+	return shown.inFull("%s", text).of(l)
+}
+
+func recoveryCell(cell account.Cell, c account.Column) Cell {
+	l, gist := cell.Recovery, backAfter
+	if l.To < l.Calls.ServedAfter {
+		gist = backWithin
+	}
+	return qualified(timed(impaired, gist, l.Calls.ServedAfter-c.From), l, cell)
 }
 
 // countedCell words a cell in which some calls succeeded.
 func countedCell(cell account.Cell, c account.Column) Cell {
-	total := cell.Calls()
-	unserved := cell.Failed + cell.Open
-	rest := plain(worked, "all succeeded").inFull("all %d succeeded", total)
-	switch {
+	total, unserved := cell.Calls(), cell.Failed+cell.Open
+	counts := plain(worked, "all succeeded").inFull("all %d succeeded", total)
+	switch failing := cell.Failing.Length(); {
 	case unserved == 1:
-		rest = plain(impaired, "one failed").inFull("1 of %d failed", total)
+		counts = plain(impaired, "one failed").inFull("1 of %d failed", total).during(cell.Failing, c.Nodes...)
 	case unserved > 1:
-		rest = timed(impaired, "some failed for", cell.Failing).
-			inFull("%d of %d failed, over %s", unserved, total, Length(cell.Failing)).
-			orElse("%d/%d failed, over %s", unserved, total, Length(cell.Failing))
-	case cell.Slow > 0:
-		rest = timed(impaired, "some took up to", cell.Slowest).
-			inFull("%d of %d slow, up to %s", cell.Slow, total, Length(cell.Slowest))
+		counts = timed(impaired, "some failed for", failing).
+			inFull("%d of %d failed, over %s", unserved, total, Length(failing)).
+			orElse("%d/%d failed, over %s", unserved, total, Length(failing)).during(cell.Failing, c.Nodes...)
+	case cell.Slow > 0 && cell.Slowest != nil:
+		slowest := cell.Slowest.Calls.Slowest
+		counts = timed(impaired, "some took up to", slowest).
+			inFull("%d of %d slow, up to %s", cell.Slow, total, Length(slowest)).of(cell.Slowest)
 	case total == 1:
-		rest = rest.inFull("1 of 1 succeeded")
+		counts = counts.inFull("1 of 1 succeeded")
 	}
-	if onlyWaited := unserved == 0; cell.Outage == 0 || onlyWaited {
-		return rest
+	l := cell.Outage
+	if l == nil || unserved == 0 {
+		return counts
 	}
-	outage := outageCell(impaired, cell, c)
-	if cell.Failing < cell.Outage+facts.LongOutage {
+	outage := timed(impaired, "stopped for", l.Length())
+	if l.To > c.To+facts.Noticeable || l.From < c.From {
+		outage = outage.inFull("%s, until %s", outage.Text, words.Tenths(l.To))
+	}
+	if outage = qualified(outage, l, cell); cell.Failing.Length() < l.Length()+facts.LongOutage {
 		return outage
 	}
-	return rest.inFull("%s; %s", outage.Text, rest.narrowed())
+	return outage.and(counts)
 }
 
-// outageCell gives the whole length of a cell's outage, with its times if it reaches beyond the column. It names the
-// nodes of the outage, if nobody tried the column's others meanwhile.
-func outageCell(s state, cell account.Cell, c account.Column) Cell {
-	whole := cmp.Or(cell.Whole, &account.Outage{}) // figures.json may be damaged
-	gist := "stopped for"
-	if whole.IsPartial && cell.Use != account.Heartbeats {
-		gist = whole.Title() + " " + gist
+// listsCell words what the lists of a cell showed.
+func listsCell(cell account.Cell, c account.Column) Cell {
+	if l := cell.CaughtUp; l != nil {
+		return timed(impaired, "up to date after", l.To-c.From).of(l)
 	}
-	outage := timed(s, gist, whole.Length())
-	brief := outage.Text
-	if whole.IsOngoing || whole.EndsUnseen {
-		outage = outage.inFull("%s, until the last try", brief).orElse("%s", brief)
-	} else if cell.Ongoing || whole.From < c.From {
-		outage = outage.inFull("%s, until %s", brief, words.Tenths(whole.To)).orElse("%s", brief)
+	all := plain(worked, "up to date")
+	for n, f := range cell.Flaws {
+		if n == 0 {
+			all = flawCell(f)
+		} else {
+			all = all.and(flawCell(f))
+		}
 	}
-	if tried := known(cell.OutageAt); len(tried) > 0 && len(tried) < len(known(c.Nodes)) {
-		return outage.inFull("%s (only %s tried)", brief, namesOf(tried))
-	}
-	return outage
+	return all
 }
 
-func listsCell(f account.Flawed, c account.Column) Cell {
-	instances := words.Counted(f.Instances, f.Flaw+" instance")
-	few := fmt.Sprint(f.Instances, " ", f.Flaw)
-	longest := Length(f.Whole)
+func flawCell(f account.Flawed) Cell {
+	l := &f.Worst
+	flaw, length := string(l.Kind), Length(l.Length())
+	instances, few := words.Counted(f.Instances, flaw+" instance"), fmt.Sprint(f.Instances, " ", flaw)
+	shown, times := timed(impaired, "some "+flaw+" for", l.Length()), "for up to "+length
 	switch {
-	case f.WithinLease: // the system works as it should
-		return timed(worked, "dead ones listed for", f.Whole).
-			inFull("%s listed for up to %s", instances, longest).
-			orElse("%s listed for up to %s", few, longest)
-	case f.ToTheEnd:
-		return plain(stuck, "some "+f.Flaw+" to the end").
-			inFull("%s for up to %s, to the end", instances, longest).
-			orElse("%s for up to %s, to the end", few, longest)
-	case f.IsRecovery(c):
-		return timed(impaired, "up to date after", f.Until-c.From)
+	case l.IsExpiry(): // the system works as it should
+		shown = timed(worked, "dead ones listed for", l.Length())
+	case l.ToTheEnd:
+		shown, times = timed(stuck, "some "+flaw+" to the end, for", l.Length()), times+", to the end"
 	}
-	return timed(impaired, "some "+f.Flaw+" for", f.Whole).
-		inFull("%s for up to %s", instances, longest).
-		orElse("%s for up to %s", few, longest)
+	if l.Kind == account.Dead {
+		times = "listed " + times
+	}
+	if l.Place == account.AtSubscriber {
+		times += " at " + viewersOf(f.Viewers)
+	}
+	if l.Listing.IsPinned {
+		times += " (" + ofPinned + ")"
+	}
+	return shown.inFull("%s %s", instances, times).orElse("%s %s", few, times).of(l)
+}
+
+// ofPinned describes the instances of the steady calls, which objectives do not count.
+const ofPinned = "of clients that stay at one node"
+
+// viewersOf names some subscribers, or counts them.
+func viewersOf(names []string) string {
+	if len(names) > 3 || slices.ContainsFunc(names, model.IsPinned) {
+		return words.Counted(len(names), "subscriber")
+	}
+	return strings.Join(names, ", ")
 }
 
 func compareCells(a, b Cell) int {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"muster/checker/account"
+	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/words"
@@ -16,7 +17,7 @@ import (
 
 // also describes the harms that the table lacks, up to a number. A last sentence counts the others, and gives the
 // longest of each kind that neither a sentence nor the table has.
-func also(a *account.Account, maximum int) (sentences []string) {
+func also(a *account.Account, maximum int) (sentences []Linked) {
 	var all, inTable []account.Harm
 	for _, h := range cmp.Or(a, &account.Account{}).Harms {
 		if h.InTable {
@@ -29,67 +30,96 @@ func also(a *account.Account, maximum int) (sentences []string) {
 		maximum = len(all)
 	}
 	for _, h := range all[:maximum] {
-		sentences = append(sentences, Harm(h))
+		sentences = append(sentences, linkedHarm(h))
 	}
 	if len(all) == maximum {
 		return sentences
 	}
 	var kinds []string
-	previous := ""
 	for _, h := range account.LongestOfEachKind(all[maximum:]) {
 		isAsLong := func(shown account.Harm) bool { return shown.IsLike(h) && shown.Length >= h.Length }
-		if slices.ContainsFunc(slices.Concat(inTable, all[:maximum]), isAsLong) {
+		if h.IsMinor() || slices.ContainsFunc(slices.Concat(inTable, all[:maximum]), isAsLong) {
 			continue
 		}
-		subject, state := kindOf(h)
-		if subject != previous {
-			state = subject + " " + state
-		}
-		kinds = append(kinds, state+" for "+Length(h.Length))
-		previous = subject
+		kinds = append(kinds, KindOf(h)+" for "+Length(h.Length))
 	}
-	last := fmt.Sprintf("The report has %d lesser harms", len(all)-maximum)
+	last := "The report has " + words.Plural(len(all)-maximum, "other event", "other events")
 	if len(kinds) > 0 {
-		last += ": " + strings.Join(kinds, ", ")
+		last += ", among them: " + strings.Join(kinds, "; ")
 	}
-	return append(sentences, last+".")
+	return append(sentences, Linked{Text: last + "."})
 }
 
-// WorstOverSeeds describes the worst harm of each kind in some runs, unless the table of its run has it.
-// seeds names the runs.
-func WorstOverSeeds(seeds []string, accounts []*account.Account) (sentences []string) {
-	type ofSeed struct {
+// worstOverSeeds describes the worst harm of each kind in some runs, unless it is minor or the table of its run has it.
+func worstOverSeeds(runs []Run) (sentences []Linked) {
+	type ofRun struct {
 		account.Harm
-		seed string
+		run Run
 	}
-	var all []ofSeed
-	for i, a := range accounts {
-		for _, h := range cmp.Or(a, &account.Account{}).Harms {
-			at := slices.IndexFunc(all, func(other ofSeed) bool { return other.IsLike(h) })
+	var all []ofRun
+	for _, r := range runs {
+		for _, h := range cmp.Or(r.Account, &account.Account{}).Harms {
+			at := slices.IndexFunc(all, func(other ofRun) bool { return other.IsLike(h) })
 			if at < 0 {
-				all = append(all, ofSeed{h, seeds[i]})
+				all = append(all, ofRun{h, r})
 			} else if account.WorstFirst(h, all[at].Harm) < 0 {
-				all[at] = ofSeed{h, seeds[i]}
+				all[at] = ofRun{h, r}
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b ofSeed) int { return account.WorstFirst(a.Harm, b.Harm) })
+	slices.SortStableFunc(all, func(a, b ofRun) int { return account.WorstFirst(a.Harm, b.Harm) })
 	for _, h := range all {
-		if !h.InTable {
-			sentences = append(sentences, fmt.Sprintf("Worst in seed %s. %s", h.seed, Harm(h.Harm)))
+		if said := linkedHarm(h.Harm); !h.InTable && !h.IsMinor() {
+			sentences = append(sentences, Linked{"Worst in seed " + h.run.Seed + ". " + said.Text, h.run.Page + said.Link})
 		}
 	}
 	return sentences
 }
 
-// Harm describes a harm: "Distro at n3: 1 live instance was missing for up to 19 s, from 63.0 s to 81.7 s (allowed)."
+// ofClocks says which harms overlap the times in which a clock was wrong. It returns nothing if none ever was.
+func ofClocks(t *account.Table, a *account.Account) (sentences []Linked) {
+	var wrong []facts.Span
+	for _, f := range slices.Concat(t.Faults, t.OtherFaults) {
+		if f.Kind.Family() == run.ClockFamily {
+			wrong = append(wrong, facts.Span{From: f.At, To: f.At + cmp.Or(f.Length, facts.Never/2)})
+		}
+	}
+	if len(wrong) == 0 || a == nil {
+		return nil
+	}
+	for _, h := range a.Harms {
+		if !h.Worst.IsExpiry() && slices.ContainsFunc(wrong, facts.Span{From: h.From, To: h.To}.Overlaps) {
+			sentences = append(sentences, linkedHarm(h))
+		}
+	}
+	first := "While a clock was wrong, no call failed or was slow, and no list was out of date for too long."
+	if len(sentences) > 0 {
+		first = words.Plural(len(sentences), "event overlaps", "events overlap") +
+			" the time in which a clock was wrong. Only a run without that fault can show the cause."
+	}
+	return append([]Linked{{Text: first}}, sentences...)
+}
+
+func linkedHarm(h account.Harm) Linked {
+	l := h.Worst
+	if h.Kind == account.Failed { // its length is that of the whole series
+		l.From, l.To, l.Place, l.Nodes = h.From, h.To, account.AtClients, known(h.Place)
+	}
+	return Linked{Harm(h), LinkTo(l, WhatOf(h))}
+}
+
+// Harm describes a harm: "Distro at n3: 1 live instance was missing for up to 19 s, from 63.0 s to 81.7 s (allowed …)."
 func Harm(h account.Harm) string {
 	until := words.Tenths(h.To)
 	if h.ToTheEnd {
 		until = "the end"
 	}
-	where := words.Capitalized(strings.TrimSpace(h.Path.Name() + " at " + PlaceOf(h)))
-	return fmt.Sprintf("%s: %s, from %s to %s (%s).", where, WhatOf(h), words.Tenths(h.From), until, allowance(h))
+	where := " at " + PlaceOf(h)
+	if h.Worst.Place == account.AtClients {
+		where = " for the clients " + h.Worst.Viewer
+	}
+	return fmt.Sprintf("%s: %s, from %s to %s (%s).", words.Capitalized(strings.TrimSpace(h.Path.Name()+where)),
+		WhatOf(h), words.Tenths(h.From), until, allowance(h.Worst))
 }
 
 // PlaceOf says where a harm was seen: "n1, n2", "all nodes", "subscriber s1".
@@ -101,23 +131,26 @@ func PlaceOf(h account.Harm) string {
 		return strings.Join(append(known(h.Place), "an unknown node"), ", ")
 	case h.Zones != nil:
 		return namesOf(h.Zones)
-	case !h.AtSubscribers:
+	case h.Worst.Place != account.AtSubscriber:
 		return namesOf(h.Place)
-	case len(h.Place) > maxNames:
-		return words.Counted(len(h.Place), "subscriber")
+	case viewersOf(h.Place) != strings.Join(h.Place, ", "):
+		return viewersOf(h.Place)
 	case len(h.Place) > 1:
 		return "subscribers " + namesOf(h.Place)
 	}
 	return "subscriber " + namesOf(h.Place)
 }
 
-// flawWords holds the instances that have each of account.Flaws, and what they were.
-var flawWords = map[string]struct{ noun, state string }{
-	"missing":    {"live instance", "missing"},
-	"stale":      {"instance", "stale"},
-	"unhealthy":  {"live instance", "marked unhealthy"},
-	"duplicated": {"instance", "listed twice"},
-	"dead":       {"dead instance", "still listed"},
+// flawWords holds the instances that have each kind of flaw, and what they were.
+var flawWords = map[account.Kind]struct{ noun, state string }{
+	account.Missing:     {"live instance", "missing"},
+	account.Stale:       {"instance", "stale"},
+	account.Unhealthy:   {"live instance", "marked unhealthy"},
+	account.Duplicated:  {"instance", "listed twice"},
+	account.Dead:        {"dead instance", "still listed"},
+	account.Wrong:       {"instance", "listed wrongly"},
+	account.DeadHealthy: {"dead instance", "listed as healthy"},
+	account.Unreachable: {"unreachable instance", "listed as healthy"},
 }
 
 // WhatOf says what clients suffered in a harm, and for how long.
@@ -125,66 +158,61 @@ func WhatOf(h account.Harm) string {
 	length := Length(h.Length)
 	var calls []string
 	for _, c := range h.Calls {
-		if c.Count > 0 {
-			calls = append(calls, words.Counted(c.Count, callNoun(c.Use)))
-		}
+		calls = append(calls, words.Counted(c.Count, callNoun(c.Use)))
 	}
-	counted := words.ListOf(calls)
 	switch h.Kind {
 	case account.Stopped:
-		return fmt.Sprintf("no %s succeeded for %s, and %d failed", stoppedNoun(h), length, h.Count)
+		return fmt.Sprintf("no %s succeeded for %s", stoppedNoun(h), length)
 	case account.Failed:
-		return fmt.Sprintf("%s failed over %s", counted, length)
+		return fmt.Sprintf("%s failed over %s", words.ListOf(calls), length)
 	case account.Slow:
-		return fmt.Sprintf("%s succeeded, but took up to %s", counted, length)
+		return fmt.Sprintf("%s succeeded, but took up to %s", words.ListOf(calls), length)
 	}
-	w := flawWords[h.Kind]
-	subject := words.Counted(h.Count, w.noun) + " " + words.Were(h.Count)
-	return fmt.Sprintf("%s %s for up to %s", subject, w.state, length)
+	subject := words.Counted(h.Count, flawWords[h.Kind].noun)
+	if h.Worst.Listing.IsPinned {
+		subject += " " + ofPinned
+	}
+	return fmt.Sprintf("%s %s %s for up to %s", subject, words.Were(h.Count), flawWords[h.Kind].state, length)
 }
 
 // KindOf names the kind of a harm with its path: "Raft writes stopped", "Distro instances missing".
 func KindOf(h account.Harm) string {
-	subject, state := kindOf(h)
-	return subject + " " + state
-}
-
-func kindOf(h account.Harm) (subject, state string) {
-	subject, state = "instances", h.Kind
+	what := flawWords[h.Kind].noun + "s " + flawWords[h.Kind].state
 	switch {
 	case h.Kind == account.Stopped:
-		subject = stoppedNoun(h) + "s"
-	case h.Kind == account.Failed, h.Kind == account.Slow:
-		subject = "calls"
-	case h.WithinLease:
-		state = "dead but within their lease"
-	case h.Kind == "dead":
-		state = "dead but listed"
+		what = stoppedNoun(h) + "s stopped"
+	case h.Worst.IsOfCalls():
+		what = "calls " + string(h.Kind)
+	case h.Worst.IsExpiry():
+		what += " until their timeout"
+	case h.Worst.Listing.IsPinned:
+		what += " (" + ofPinned + ")"
 	}
-	return strings.TrimSpace(h.Path.Name() + " " + subject), state
+	return strings.TrimSpace(h.Path.Name() + " " + what)
 }
 
 func stoppedNoun(h account.Harm) string {
-	if len(h.Calls) == 0 { // figures.json may be damaged
-		return "call"
-	}
-	return callNoun(h.Calls[0].Use)
+	return cmp.Or(strings.TrimSuffix(callsOf(&h.Worst), "s"), callNoun(h.Worst.Use))
 }
 
-func callNoun(use account.Use) string {
-	if use == account.Lists {
-		return "look-up"
-	}
-	return strings.TrimSuffix(string(use), "s")
-}
+func callNoun(use account.Use) string { return strings.TrimSuffix(string(use), "s") }
 
-// allowance says whether a harm was allowed, and why.
-func allowance(h account.Harm) string {
+// allowance says whether a lapse was allowed, and why.
+func allowance(l account.Lapse) string {
+	var faults []string
+	if l.Standing == account.Violated {
+		faults = append(faults, "not "+verdict.Allowed)
+	}
+	if len(l.Misses) > 0 {
+		faults = append(faults, "misses your objective "+words.ListOf(l.Misses))
+	}
 	switch {
-	case h.Standing == account.Violated:
-		return "not " + verdict.Allowed
-	case h.Standing == account.NotJudged:
+	case len(faults) > 0:
+		return strings.Join(faults, ", and ")
+	case l.Standing == account.NotJudged:
 		return string(run.NotChecked)
+	case l.Tolerance != "":
+		l.Reason += ": " + tolerated[verdict.Tolerance(l.Tolerance)]
 	}
-	return strings.TrimSpace(verdict.Allowed + " " + h.Reason)
+	return strings.TrimSpace(verdict.Allowed + " " + l.Reason)
 }

@@ -38,7 +38,17 @@ func (t Table) Lines() (lines []string) {
 	if len(t.Also) > 1 {
 		lines = append(lines, "")
 	}
-	return append(lines, Labelled("also", t.Also...)...)
+	return slices.Concat(lines, Labelled("also", textsOf(t.Also)...), Labelled("clocks", t.clockSummary()...))
+}
+
+// clockSummary returns the first sentence about wrong clocks, if there is one.
+func (t Table) clockSummary() []string { return textsOf(t.Clocks[:min(1, len(t.Clocks))]) }
+
+func textsOf(all []Linked) (texts []string) {
+	for _, l := range all {
+		texts = append(texts, l.Text)
+	}
+	return texts
 }
 
 // Labelled returns some paragraphs for a terminal, with a label before the first.
@@ -152,10 +162,11 @@ func (t Table) Markdown(escape func(string) string) string {
 		}
 		text += markdown.Row(cells...)
 	}
-	if len(t.Also) > 0 {
+	sentences := append(textsOf(t.Also), t.clockSummary()...)
+	if len(sentences) > 0 {
 		text += "\n"
 	}
-	for _, sentence := range t.Also {
+	for _, sentence := range sentences {
 		text += "- " + escape(sentence) + "\n"
 	}
 	return text

@@ -23,20 +23,33 @@ const (
 // maxRoles is how many sides fit a terminal.
 const maxRoles = 3
 
+// Run is one of several runs of a scenario.
+type Run struct {
+	Seed string
+	// Page is the URL of its page.
+	Page string
+	// Table and Account may be nil.
+	Table   *account.Table
+	Account *account.Account
+}
+
 // OverSeeds returns the median and the worst of each cell over the runs of one scenario. The seed chooses the nodes, so
-// a column stands for all sides with one role, and each run counts with the worst of those. Tables may be nil.
-func OverSeeds(tables []*account.Table) (over Table) {
-	tables = slices.DeleteFunc(slices.Clone(tables), func(t *account.Table) bool {
-		return t == nil || !isRectangular(t)
-	})
+// a column stands for all sides with one role, and each run counts with the worst of those.
+func OverSeeds(runs []Run) (over Table) {
+	runs = slices.DeleteFunc(slices.Clone(runs), func(r Run) bool { return r.Table == nil || !isRectangular(r.Table) })
+	var tables []*account.Table
+	for _, r := range runs {
+		tables = append(tables, r.Table)
+	}
 	if len(tables) == 0 {
 		return over
 	}
 	over.Caption = captionOverSeeds(tables)
 	over.Head = headOverSeeds(tables)
 	samples := map[account.Row][][]Cell{}
-	for _, t := range tables {
-		for _, row := range Of(run.Run{}, t, nil, 0).Rows {
+	over.Also = worstOverSeeds(runs)
+	for i, t := range tables {
+		for _, row := range Of(run.Run{}, t, nil, 0).In(runs[i].Page).Rows {
 			if samples[row.key] == nil {
 				samples[row.key] = make([][]Cell, len(over.Head))
 				over.Rows = append(over.Rows, row)
@@ -64,7 +77,7 @@ func withShare(c Cell, some, all int) Cell {
 	if some == 0 || some == all {
 		return c
 	}
-	return plain(c.state, fmt.Sprintf("%s (%d of %d runs)", c.Text, some, all))
+	return c.and(plain(unknown, fmt.Sprintf("in %d of %d runs", some, all)))
 }
 
 func captionOverSeeds(tables []*account.Table) string {
@@ -150,11 +163,17 @@ func medianAndWorst(cells []Cell, row Row) Cell {
 		median.gist = backWithin
 		worst.gist = backWithin
 	}
+	// retold returns another text that leads to the lapse of a cell.
+	retold := func(c Cell, text string) Cell {
+		told := plain(worst.state, text)
+		told.Parts = []Linked{{text, c.AllParts()[0].Link}}
+		return told
+	}
 	switch {
 	case median.short() == worst.short():
-		return plain(worst.state, worst.short())
+		return retold(worst, worst.short())
 	case median.gist == worst.gist:
-		return plain(worst.state, median.short()+", worst "+Length(worst.took))
+		return retold(median, median.short()).and(retold(worst, "worst "+Length(worst.took)))
 	}
-	return plain(worst.state, median.short()+"; worst: "+worst.short())
+	return retold(median, median.short()).and(retold(worst, "worst: "+worst.short()))
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"muster/checker/measure"
+	"muster/checker/account"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
@@ -32,7 +32,7 @@ type Run struct {
 	Verdicts   []verdict.Verdict
 	Messages   run.Messages
 	// WrongLists decide which instances come first, after those in the evidence of Verdicts.
-	WrongLists []measure.WrongLists
+	WrongLists []*account.Lapse
 	// Addresses maps nodes to the addresses that are shown below their names.
 	Addresses map[string]string
 }
@@ -152,8 +152,8 @@ func (r Run) tables(operations []operation, lists []heldList, maximum limits) *t
 		t.Clock = new((r.Began.UnixMicro() + int64(offset)*1e6) % (24 * time.Hour).Microseconds())
 	}
 	for _, w := range r.WrongLists {
-		t.Wrong.add(int64(w.From*1000), int64(w.To*1000), t.text(w.Holder), t.text(serviceName(w.Service)),
-			t.text(instanceName(w.Instance)))
+		t.Wrong.add(w.From.Microseconds(), w.To.Microseconds(), t.text(w.Viewer), t.text(serviceName(w.Listing.Service)),
+			t.text(instanceName(w.Listing.Instance)))
 	}
 	for _, w := range r.Windows {
 		t.Faults.add(w.From.Microseconds(), w.Until.Microseconds(), t.text(w.Label), t.text(string(w.Family)))

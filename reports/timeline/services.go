@@ -1,10 +1,9 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 
-	"muster/checker/measure"
+	"muster/checker/account"
 	"muster/checker/verdict"
 	"muster/model"
 )
@@ -61,9 +60,9 @@ func (r Run) troubled() (services []model.Service) {
 			}
 		}
 	}
-	longer := func(a, b measure.WrongLists) int { return cmp.Compare(b.To-b.From, a.To-a.From) }
+	longer := func(a, b *account.Lapse) int { return account.ByLength(b, a) }
 	for _, w := range slices.SortedStableFunc(slices.Values(r.WrongLists), longer) {
-		services = append(services, w.Service)
+		services = append(services, w.Listing.Service)
 	}
 	return services
 }

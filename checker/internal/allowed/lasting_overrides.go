@@ -67,7 +67,7 @@ func (m *Model) confirmedAt(i *Instance, before time.Duration) time.Duration {
 
 // TakenOffline returns the update that keeps the instance out of all lists in these states, or nil.
 func (s States) TakenOffline() *facts.Action {
-	if s.mustBeDisabled() {
+	if s.MustBeDisabled() {
 		return s.Overrides[0]
 	}
 	return nil

@@ -62,8 +62,8 @@ func (s States) MayBeDisabled() bool {
 	return may
 }
 
-// mustBeDisabled reports whether the instance may exist, but no list may show it.
-func (s States) mustBeDisabled() bool {
+// MustBeDisabled reports whether the instance may exist, but no list may show it.
+func (s States) MustBeDisabled() bool {
 	_, must := s.disabledStates()
 	return must && len(s.Writes) > 0
 }

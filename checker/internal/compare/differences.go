@@ -65,13 +65,12 @@ func (d Difference) Evidence() verdict.Evidence {
 }
 
 // Differences returns the periods in which two nodes certainly disagreed on what shown returns for an instance. It
-// excludes the spans of writes to the instance, each extended by after. It may leave out periods that are no longer
-// than brief.
+// excludes the spans of writes to the instance. It may leave out periods that are no longer than brief.
 func Differences(
-	observed facts.Observations, actions []facts.Action, after, brief time.Duration,
+	observed facts.Observations, actions []facts.Action, brief time.Duration,
 	shown func(facts.View, model.InstanceKey) string,
 ) []Difference {
-	changing := changingTimes(actions, after)
+	changing := changingTimes(actions)
 	var found []Difference
 	for _, service := range observed.Services() {
 		ofNode, seenNodes := changesByNode(observed[service]), observed.Viewers(service)

@@ -3,7 +3,6 @@ package compare
 import (
 	"slices"
 	"sort"
-	"time"
 
 	"muster/checker/facts"
 	"muster/checker/history"
@@ -18,7 +17,7 @@ func EphemeralDifferences(in history.Input) []Difference {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) []Difference {
 		r := in.Record(true)
-		all := Differences(reach.Of(in).Observed(true), r.Actions, 0, in.Bounds.Sync, history.LookAll)
+		all := Differences(reach.Of(in).Observed(true), r.Actions, in.Bounds.Sync, history.LookAll)
 		return withoutProtection(allowed.Of(in), withoutUnpolled(in, all), r.Actions)
 	})
 }
@@ -30,7 +29,7 @@ func EphemeralDifferences(in history.Input) []Difference {
 //	n1 lists    -                                  -
 //	n2 lists               a     a
 func withoutUnpolled(in history.Input, all []Difference) []Difference {
-	changing, observed := changingTimes(in.Record(true).Actions, 0), reach.Of(in).Observed(true)
+	changing, observed := changingTimes(in.Record(true).Actions), reach.Of(in).Observed(true)
 	return slices.DeleteFunc(all, func(d Difference) bool {
 		writes := changing[d.ID]
 		next := sort.Search(len(writes), func(i int) bool { return writes[i].From >= d.Span.To })
@@ -71,7 +70,7 @@ func withoutProtection(m *allowed.Model, all []Difference, actions []facts.Actio
 // ServiceWrites returns the merged spans of the writes to each service and its instances.
 func ServiceWrites(m *allowed.Model, actions []facts.Action) map[model.Service][]facts.Span {
 	changing := map[model.Service][]facts.Span{}
-	for id, spans := range changingTimes(actions, 0) {
+	for id, spans := range changingTimes(actions) {
 		changing[id.Service] = append(changing[id.Service], spans...)
 	}
 	for name, s := range m.Services {
@@ -103,28 +102,13 @@ func Lasting(m *allowed.Model, all []Difference) (found []Difference) {
 	return found
 }
 
-// ConvergedAt returns when the views converged after the last fault, ignoring changes younger than Bounds.Sync.
-// observed must start at the end of that fault.
-func ConvergedAt(in history.Input, observed facts.Observations, t reach.Times) time.Duration {
-	type key struct{}
-	return history.Cached(in, key{}, func(in history.Input) time.Duration {
-		at := t.HealedAt
-		for _, d := range Differences(observed, in.Record(true).Actions, in.Bounds.Sync, 0, history.Look) {
-			if d.Span.From <= t.SettledAt || d.Span.Length() > in.Bounds.Sync {
-				at = max(at, d.Span.To)
-			}
-		}
-		return at
-	})
-}
-
 // Comparable counts the instances that could be compared, those among them that could be after the last fault, and all
 // listed ones. That requires a viewer and a node that must agree, and are observed for longer than Bounds.Sync with no
 // write of the instance in flight. The lists of such periods count as judged. A sole survivor agrees with itself.
 func Comparable(
 	m *allowed.Model, observed facts.Observations, actions []facts.Action, coverage *conclude.Counter,
 ) (instances, late, listed int) {
-	changing, survivors := changingTimes(actions, 0), m.NamesOf(m.Survivors())
+	changing, survivors := changingTimes(actions), m.NamesOf(m.Survivors())
 	for service, ofNode := range observed {
 		var all []facts.Span
 		for viewer := range ofNode {
@@ -167,12 +151,12 @@ func Comparable(
 	return instances, late, listed
 }
 
-// changingTimes returns, for each instance, the merged spans of its writes, each extended by after.
-func changingTimes(actions []facts.Action, after time.Duration) map[facts.InstanceID][]facts.Span {
+// changingTimes returns, for each instance, the merged spans of its writes.
+func changingTimes(actions []facts.Action) map[facts.InstanceID][]facts.Span {
 	changing := map[facts.InstanceID][]facts.Span{}
 	for _, a := range actions {
 		if a.Call != model.Heartbeat {
-			changing[a.ID] = append(changing[a.ID], facts.Span{From: a.Invoked, To: a.Returned + after})
+			changing[a.ID] = append(changing[a.ID], facts.Span{From: a.Invoked, To: a.Returned})
 		}
 	}
 	for id, spans := range changing {

@@ -65,7 +65,7 @@ func Subscribers(in history.Input, limit time.Duration) *SubscriberComparison {
 	}
 	for _, ephemeral := range []bool{true, false} {
 		observed := m.Observed(ephemeral).Where(func(v *facts.View) bool { return !v.Pushed() })
-		writing := changingTimes(in.Record(ephemeral).Actions, 0)
+		writing := changingTimes(in.Record(ephemeral).Actions)
 		for _, service := range observed.Services() {
 			subscriptions := slices.DeleteFunc(slices.Clone(in.Subscriptions()), func(s *history.Subscription) bool {
 				return s.Service != service || s.Ephemeral != ephemeral || s.Span.Length() <= limit

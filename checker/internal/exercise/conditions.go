@@ -53,7 +53,7 @@ var conditions = map[history.Condition]func(history.Input) string{
 		})
 	},
 	history.ViewsDiffered: func(in history.Input) string {
-		found := compare.Differences(reach.Of(in).Observed(true), nil, 0, time.Second, history.Look)
+		found := compare.Differences(reach.Of(in).Observed(true), nil, time.Second, history.Look)
 		for _, d := range found {
 			if d.Span.Length() > time.Second {
 				return ""

@@ -8,6 +8,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/compare"
+	"muster/checker/internal/track"
 	"muster/checker/verdict"
 )
 
@@ -16,9 +17,9 @@ import (
 func OfDifference(
 	in history.Input, d compare.Difference, ephemeral bool, bound string, e verdict.Evidence,
 ) verdict.Incident {
-	other, odd := trackOf(in, subject{d.Nodes[0], d.ID, ephemeral}), trackOf(in, subject{d.Nodes[1], d.ID, ephemeral})
+	other, odd := inquiryOf(in, subject{d.Nodes[0], d.ID, ephemeral}), inquiryOf(in, subject{d.Nodes[1], d.ID, ephemeral})
 	from := max(e.T, d.Span.From+in.Bound(bound).Limit)
-	suspects := []*track{odd, other}
+	suspects := []*inquiry{odd, other}
 	if bound == facts.BoundPush {
 		suspects = suspects[:1]
 	}
@@ -43,12 +44,12 @@ func OfDifference(
 
 // firstMismatch returns the viewer's first list in a period from which on the model rejects its entry, or nil. The
 // entry must not change in that period.
-func (t *track) firstMismatch(period facts.Span) *facts.View {
-	n := t.at(period.To - 1)
+func (t *inquiry) firstMismatch(period facts.Span) *facts.View {
+	n := t.phases.At(period.To - 1)
 	if n < 0 {
 		return nil
 	}
-	lists := slices.DeleteFunc(slices.Clone(t.phases[n].lists), func(v *facts.View) bool {
+	lists := slices.DeleteFunc(slices.Clone(t.phases[n].Lists), func(v *facts.View) bool {
 		return !period.Overlaps(v.During())
 	})
 	first := sort.Search(len(lists), func(i int) bool {
@@ -63,21 +64,21 @@ func (t *track) firstMismatch(period facts.Span) *facts.View {
 
 // agreement returns when two viewers next listed the same after a moment. If they never do, it returns when the first
 // was last seen.
-func agreement(odd, other *track, after time.Duration) (at time.Duration, agreed bool) {
+func agreement(odd, other *inquiry, after time.Duration) (at time.Duration, agreed bool) {
 	at = after
-	for _, p := range odd.phases[max(odd.at(after-1), 0):] {
-		at = p.last().Answered
-		if p.last().Pushed() && p.lists[0].Answered < after {
-			pushedLater := slices.ContainsFunc(p.lists, func(v *facts.View) bool {
+	for _, p := range odd.phases[max(odd.phases.At(after-1), 0):] {
+		at = p.Last().Answered
+		if p.Last().Pushed() && p.Lists[0].Answered < after {
+			pushedLater := slices.ContainsFunc(p.Lists, func(v *facts.View) bool {
 				return !v.Sampled && v.Answered >= after
 			})
 			if !pushedLater { // see recovery
 				continue
 			}
 		}
-		for _, q := range other.phases[max(other.at(after-1), 0):] {
-			from := max(after, p.lists[0].Answered, q.lists[0].Answered)
-			if sameEntry(p.entry, q.entry) && from <= min(odd.nextChange(*p.last()), other.nextChange(*q.last())) {
+		for _, q := range other.phases[max(other.phases.At(after-1), 0):] {
+			from := max(after, p.Lists[0].Answered, q.Lists[0].Answered)
+			if track.SameEntry(p.Entry, q.Entry) && from <= min(odd.nextChange(*p.Last()), other.nextChange(*q.Last())) {
 				return from, true
 			}
 		}

@@ -102,6 +102,7 @@ func Complete(v verdict.Verdict) verdict.Verdict {
 		if len(i.Symptoms) == 0 {
 			v.Incidents[n].Symptoms = []verdict.Symptom{usualSymptom(v.Property, i.Kind)}
 		}
+		v.Cases = append(v.Cases, verdict.Case{Evidence: i.Evidence, From: i.From, To: i.To})
 	}
 	v.Incidents = Group(v.Incidents)
 	for n := range v.Incidents {

@@ -8,6 +8,7 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/allowed"
+	"muster/checker/internal/track"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/words"
@@ -39,7 +40,7 @@ func OfLists(in history.Input, mismatches []Mismatch) (all []verdict.Incident) {
 		if until, found := covered[of]; found && m.View.Answered < until {
 			continue
 		}
-		t := trackOf(in, of.subject)
+		t := inquiryOf(in, of.subject)
 		i := t.incident(m)
 		covered[of] = min(i.To, t.nextChange(m.View)) // the next phase may be worse
 		if i.Kind == verdict.Wrong {
@@ -54,7 +55,7 @@ func OfLists(in history.Input, mismatches []Mismatch) (all []verdict.Incident) {
 
 // IsLate reports whether a mismatch belongs to a late incident.
 func IsLate(in history.Input, m Mismatch) bool {
-	t := trackOf(in, subject{m.View.Node, m.ID, m.Ephemeral})
+	t := inquiryOf(in, subject{m.View.Node, m.ID, m.Ephemeral})
 	if last := &t.lastLate; m.View.Answered < last.From || m.View.Answered >= last.To {
 		i := t.incident(m)
 		last.From, last.To, last.late = m.View.Answered, min(i.To, t.nextChange(m.View)), i.Kind == verdict.Late
@@ -63,15 +64,15 @@ func IsLate(in history.Input, m Mismatch) bool {
 }
 
 // nextChange returns when the phase after that of a list begins, or never.
-func (t *track) nextChange(v facts.View) time.Duration {
+func (t *inquiry) nextChange(v facts.View) time.Duration {
 	if next := t.phaseOf(v) + 1; next < len(t.phases) {
-		return t.phases[next].lists[0].Answered
+		return t.phases[next].Lists[0].Answered
 	}
 	return facts.Never
 }
 
 // incident returns the incident that begins with a mismatch.
-func (t *track) incident(m Mismatch) (i verdict.Incident) {
+func (t *inquiry) incident(m Mismatch) (i verdict.Incident) {
 	c, n := t.check(m.View), t.phaseOf(m.View)
 	until, recovered := t.recovery(c, n)
 	if what := cmp.Or(m.Impossible, t.impossible(c, n)); what != "" {
@@ -88,18 +89,18 @@ func (t *track) incident(m Mismatch) (i verdict.Incident) {
 
 // recovery returns the time of the first list that ends the mismatch of a check in phase n. Without one, it returns
 // that of the viewer's last list.
-func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered bool) {
+func (t *inquiry) recovery(c *allowed.Check, n int) (at time.Duration, recovered bool) {
 	at = c.List.Answered
 	// A later write may make the list of a dead subscription right again. Only a push shows that it lives.
 	alive := !c.List.Pushed()
 	for after, p := range t.phases[max(n, 0):] {
-		for _, v := range p.lists {
+		for _, v := range p.Lists {
 			sameBacklog := after > 0 && v.Asked == c.List.Asked // a watch may deliver several lists at one moment
 			if v.Asked <= c.List.Asked && !sameBacklog {
 				continue
 			}
 			alive = alive || !v.Sampled
-			ended := alive && t.ends(c, v, p.entry)
+			ended := alive && t.ends(c, v, p.Entry)
 			node, known := t.model.Numbers[t.viewer]
 			if ended && known && t.model.HasRestarted(node, facts.Span{From: at, To: v.Asked}) {
 				return at, false // it never caught up by itself
@@ -114,7 +115,7 @@ func (t *track) recovery(c *allowed.Check, n int) (at time.Duration, recovered b
 }
 
 // ends reports whether a later list with an entry ends the mismatch of a check.
-func (t *track) ends(c *allowed.Check, later *facts.View, entry *model.Instance) bool {
+func (t *inquiry) ends(c *allowed.Check, later *facts.View, entry *model.Instance) bool {
 	if c.Duplicate != nil {
 		return !later.ListsTwice(t.id.Key)
 	}
@@ -128,7 +129,7 @@ func (t *track) ends(c *allowed.Check, later *facts.View, entry *model.Instance)
 	unchanged := t.instance.State(entry) == t.instance.State(c.Entry)
 	ofHealth := c.Mismatch(c.States)&^(allowed.Unhealthy|allowed.StillHealthy|allowed.Misjudged) == 0
 	if ofHealth {
-		unchanged = sameEntry(entry, c.Entry)
+		unchanged = track.SameEntry(entry, c.Entry)
 	}
 	if unchanged && !t.model.Calm(later.During()) { // a fault only suspends what the viewer must show
 		return false
@@ -138,7 +139,7 @@ func (t *track) ends(c *allowed.Check, later *facts.View, entry *model.Instance)
 }
 
 // delay says in what way a check in phase n is out of date, and which deadline it has missed.
-func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
+func (t *inquiry) delay(c *allowed.Check, n int) (what string, d Deadline) {
 	found, at := c.Mismatch(c.States), c.List.Asked
 	if found&(allowed.Overdue|allowed.StillHealthy) != 0 {
 		return t.overdue(c, found)
@@ -163,7 +164,7 @@ func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
 		what = "served old ephemeral instances"
 	}
 	if t.ephemeral && found&allowed.TooSoon != 0 && n > 0 { // only the next sign of life undoes an expiry
-		heard := allowed.HeardAgain(t.instance.Actions, t.phases[n].lists[0].Asked)
+		heard := history.HeardAgain(t.instance.Actions, t.phases[n].Lists[0].Asked)
 		if sign := After(t.in, "a sign of life", heard, facts.BoundSync); heard > written && sign.end() <= at {
 			d = sign
 		}
@@ -176,7 +177,7 @@ func (t *track) delay(c *allowed.Check, n int) (what string, d Deadline) {
 }
 
 // overdue is delay for a silent instance.
-func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, d Deadline) {
+func (t *inquiry) overdue(c *allowed.Check, found allowed.Mismatch) (what string, d Deadline) {
 	what, age := "listed silent instances as healthy", t.instance.Promises.UnhealthyAfter
 	if found&allowed.Overdue != 0 {
 		what, age = "listed expired instances", t.instance.Promises.RemovedAfter
@@ -194,7 +195,7 @@ func (t *track) overdue(c *allowed.Check, found allowed.Mismatch) (what string, 
 }
 
 // startBefore returns the viewer's last start, if that lies less than Bounds.Converge before a moment.
-func (t *track) startBefore(at time.Duration) (started time.Duration, found bool) {
+func (t *inquiry) startBefore(at time.Duration) (started time.Duration, found bool) {
 	node, known := t.model.Numbers[t.viewer]
 	for _, e := range t.model.During(facts.Span{From: at - t.in.Bounds.Converge, To: at}) {
 		if known && e.StartedNodes.Has(node) && e.From > at-t.in.Bounds.Converge {

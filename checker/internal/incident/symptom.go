@@ -4,11 +4,12 @@ import (
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/allowed"
+	"muster/checker/internal/track"
 	"muster/checker/verdict"
 )
 
 // symptom names the harm of a check in phase n.
-func (t *track) symptom(c *allowed.Check, n int, kind verdict.IncidentKind) verdict.Symptom {
+func (t *inquiry) symptom(c *allowed.Check, n int, kind verdict.IncidentKind) verdict.Symptom {
 	const ofHealth = allowed.Unhealthy | allowed.StillHealthy | allowed.Misjudged
 	switch found := c.Mismatch(c.States); {
 	case c.Duplicate != nil || c.IsInvented():
@@ -27,18 +28,18 @@ func (t *track) symptom(c *allowed.Check, n int, kind verdict.IncidentKind) verd
 
 // lost reports whether a node has lost a write that its check in phase n misses, instead of being behind. What a
 // subscriber misses may still be at its node, whose own incident says so.
-func (t *track) lost(c *allowed.Check, n int) bool {
+func (t *inquiry) lost(c *allowed.Check, n int) bool {
 	if c.List.Pushed() {
 		return false
 	}
-	inPhase := n >= 0 && sameEntry(t.phases[n].entry, c.Entry)
-	steppedBack := inPhase && t.phases[n].undoes != nil && t.undone(c, &t.phases[n])
+	inPhase := n >= 0 && track.SameEntry(t.phases[n].Entry, c.Entry)
+	steppedBack := inPhase && t.undone[&t.phases[n]] != nil && t.isUndone(c, &t.phases[n])
 	return steppedBack || t.showsLaterWrite(c) || t.overwrittenUnseen(c, t.in.End())
 }
 
 // showsLaterWrite reports whether a list of persistent instances shows a write that was sent after one that it misses
 // was acknowledged. No replica that is only behind has such a state.
-func (t *track) showsLaterWrite(c *allowed.Check) bool {
+func (t *inquiry) showsLaterWrite(c *allowed.Check) bool {
 	written, missed := t.model.FirstMissed(t.instance, c.Entry, c.List.Answered)
 	return missed && !t.ephemeral && allowed.NewestShown(t.model.ChecksOf(c.List.View, false, nil)) > written
 }
@@ -51,7 +52,7 @@ func OfRead(in history.Input, v facts.View, e verdict.Evidence) verdict.Incident
 		if c.Duplicate == nil && c.Written(v.Asked).Admit(c.Entry) {
 			continue
 		}
-		t := trackOf(in, subject{v.Node, c.Instance.ID, false})
+		t := inquiryOf(in, subject{v.Node, c.Instance.ID, false})
 		i.Symptoms = union(i.Symptoms, []verdict.Symptom{t.symptom(&c, t.phaseOf(v), verdict.Wrong)})
 	}
 	if len(i.Symptoms) == 0 { // it misses a write that only an earlier read has shown

@@ -91,14 +91,9 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 			words.Counted(listed, "instance"), in.Bounds.Sync), ending)
 	case ending.Exists():
 		return conclude.Without(conclude.Holds(result, "%s listed identically in stable groups", counted), ending)
-	case times.SettledAt == 0:
-		return conclude.Holds(result, "%s listed identically by %s", counted,
-			words.Counted(len(reach.Survivors(in)), "node"))
-	case m.Survivors() != m.Final().Members:
+	case times.SettledAt > 0 && m.Survivors() != m.Final().Members:
 		return conclude.Holds(result, "%s listed identically by the survivors, %s", counted,
 			words.ListOf(reach.Survivors(in)))
 	}
-	return conclude.Holds(result, "%s listed identically by %s, starting %s after the last fault", counted,
-		words.Counted(len(reach.Survivors(in)), "node"),
-		words.Seconds(compare.ConvergedAt(in, observed, times)-times.HealedAt))
+	return conclude.Holds(result, "%s listed identically by %s", counted, words.Counted(len(reach.Survivors(in)), "node"))
 }

@@ -137,7 +137,7 @@ func (a *durableAudit) checkAgreement(in history.Input) {
 	long := func(s facts.Span) bool { return s.Length() > g.Sync(s.From) }
 	brief := func(d compare.Difference) bool { return !long(d.Span) }
 	stalled := tolerance.DurableAgreement.For(in, "instance")
-	all := compare.Differences(observed, persistent.Actions, 0, 0, facts.Showing)
+	all := compare.Differences(observed, persistent.Actions, 0, facts.Showing)
 	all = append(all, healthDifferences(in)...)
 	for _, d := range compare.OddOneLast(slices.DeleteFunc(all, brief)) {
 		if name := stalled.Find(tolerance.Disagreement{Difference: d, TooLong: long}); name != "" {

@@ -31,7 +31,7 @@ func healthDifferences(in history.Input) (all []compare.Difference) {
 			observed = append(observed, v)
 		}
 	}
-	for _, d := range compare.Differences(facts.ObservationsOf(observed), nil, 0, in.Bounds.Sync, history.Look) {
+	for _, d := range compare.Differences(facts.ObservationsOf(observed), nil, in.Bounds.Sync, history.Look) {
 		if !d.InHealth || d.Span.Length() <= in.Bounds.Sync {
 			continue
 		}

@@ -29,9 +29,9 @@ import (
 //	                                   |<- Sync ->|           violated
 //
 // Nor may requests keep failing now and then; see relapses.go. It sees only the requests that clients make; witness.go
-// says what their absence means. unrecovered are the outages of the run's account that never ended. Each violates it,
+// says what their absence means. unrecovered are the run's lapses that never ended. Each violates it,
 // whatever its kind of call. stopped says which paths served at no node in the end, whether or not they had to.
-func Available(in history.Input, unrecovered []account.Outage, stopped conclude.Doubt) verdict.Verdict {
+func Available(in history.Input, unrecovered []*account.Lapse, stopped conclude.Doubt) verdict.Verdict {
 	result := verdict.Verdict{Property: verdict.Available, Guarantee: fmt.Sprintf(
 		"No node fails all requests of one kind, or all for one ephemeral instance, for %s. Nor does it fail two "+
 			"requests of one kind at least that far apart within a minute, without %d successes in a row or a "+
@@ -318,13 +318,14 @@ func (f *failures) handedOver(o *model.Operation, took facts.Span) bool {
 }
 
 // reportUnrecovered records those of some outages that never ended for which no series is stuck.
-func (f *failures) reportUnrecovered(outages []account.Outage) {
+func (f *failures) reportUnrecovered(outages []*account.Lapse) {
 	for _, outage := range outages {
 		isReported := slices.ContainsFunc(f.outages.Incidents(), func(i verdict.Incident) bool {
-			isThere := outage.Node == "" || slices.Contains(i.Viewers, outage.Node)
+			isThere := outage.Place == account.AtClients || outage.Viewer == "" ||
+				slices.Contains(i.Viewers, outage.Viewer)
 			return i.Kind == verdict.Stuck && isThere && outage.Span().Overlaps(facts.Span{From: i.From, To: i.To})
 		})
-		if last, period := f.Overdue(outage.Troubled); last != nil && !isReported {
+		if last, period := f.Overdue(outage.Calls.Troubled); last != nil && !isReported {
 			f.report(series{node: cmp.Or(history.NodeOf(last), "any node"), call: last.Invoked.Call}, last, period)
 		}
 	}

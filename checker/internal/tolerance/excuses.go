@@ -18,6 +18,7 @@ type Excuses[W any] struct {
 	noun, Subject string
 	rules         []NamedRule[rule[W]]
 	counts        map[verdict.Tolerance]*verdict.Excuse
+	cases         []verdict.Case
 	// Nouns replaces noun for some tolerances.
 	Nouns        map[verdict.Tolerance]string
 	CountedCases map[Case]bool
@@ -75,7 +76,7 @@ func (e *Excuses[W]) Count(of Case, list verdict.Evidence) {
 		e.counts[of.Tolerance] = total
 	}
 	total.Lists++
-	verdict.AddSighting(total, list)
+	e.cases = append(e.cases, verdict.Case{Evidence: list, From: list.T, To: list.T, Tolerance: of.Tolerance})
 	if list.T < total.First.T {
 		total.First = list
 	}
@@ -98,6 +99,7 @@ func (e *Excuses[W]) AddTo(v verdict.Verdict) verdict.Verdict {
 			v.Reason += fmt.Sprintf("; %s allowed: %s", words.Counted(total.Count, noun), r.Tolerance)
 		}
 	}
+	v.Cases = append(v.Cases, e.cases...)
 	if len(conditions) > 0 {
 		v.Guarantee += " " + e.Subject + " is allowed if " + strings.Join(conditions, ", or if ") + "."
 	}

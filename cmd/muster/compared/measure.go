@@ -65,7 +65,7 @@ func Measure(folder run.Folder) (Outage, error) {
 		}
 	}
 	for _, harm := range figures.Account.Harms {
-		if harm.Kind == "missing" && harm.Length > outage.MissingTime {
+		if harm.Kind == account.Missing && !harm.Worst.Listing.IsPinned && harm.Length > outage.MissingTime {
 			outage.Missing = harm.Count
 			outage.MissingTime = harm.Length
 		}

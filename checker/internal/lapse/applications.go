@@ -1,4 +1,4 @@
-package measure
+package lapse
 
 import (
 	"cmp"
@@ -9,18 +9,18 @@ import (
 	"muster/checker/applications"
 	"muster/checker/facts"
 	"muster/checker/history"
-	"muster/checker/internal/allowed"
+	"muster/checker/internal/track"
 	"muster/model"
 )
 
-// This file derives the lists and lives of a team's own applications, so that the figures describe them instead of
+// This file derives the lists and the lives of a team's own applications, so that the lapses describe them instead of
 // muster's clients.
 
 // sampleEvery is how often the list of a consumer counts between two changes.
 const sampleEvery = 500 * time.Millisecond
 
-// life is one run of an application's program.
-type life struct {
+// process is one run of an application's program.
+type process struct {
 	facts.Span
 	// ready is when the provider was first listed, or when the consumer first showed a list. It is facts.Never if that
 	// did not happen.
@@ -37,7 +37,7 @@ type life struct {
 // may be both a provider and a consumer.
 type applicationRecord struct {
 	service              model.Service
-	providers, consumers map[string][]life
+	providers, consumers map[string][]process
 	polls                []model.Record
 	// state knows the ports of the providers.
 	state applications.State
@@ -54,7 +54,7 @@ func applicationsOf(in history.Input) (all []*applicationRecord) {
 		introduces := r.Call == model.ProviderStarted || r.Call == model.ConsumerStarted || r.Call == model.NodeListed
 		if at < 0 && introduces {
 			at, all = len(all), append(all, &applicationRecord{
-				service: r.Service, providers: map[string][]life{}, consumers: map[string][]life{},
+				service: r.Service, providers: map[string][]process{}, consumers: map[string][]process{},
 				closing:  cmp.Or(in.Run.ClosingBegan, facts.Never),
 				isGoTest: in.IsGoTest(),
 			})
@@ -66,18 +66,18 @@ func applicationsOf(in history.Input) (all []*applicationRecord) {
 	return all
 }
 
-// current returns the last life if it has not ended, and otherwise one that belongs to nobody.
-func current(lives []life) *life {
-	if last := len(lives) - 1; last >= 0 && lives[last].To == facts.Never {
-		return &lives[last]
+// current returns the last process if it has not ended, and otherwise one that belongs to nobody.
+func current(processes []process) *process {
+	if last := len(processes) - 1; last >= 0 && processes[last].To == facts.Never {
+		return &processes[last]
 	}
-	return &life{}
+	return &process{}
 }
 
 // add adds the next record of the history.
 func (a *applicationRecord) add(r model.Record) {
 	a.state.Apply(r)
-	begun := life{Span: facts.Span{From: r.T, To: facts.Never}, ready: facts.Never}
+	begun := process{Span: facts.Span{From: r.T, To: facts.Never}, ready: facts.Never}
 	provider, consumer := current(a.providers[r.Client]), current(a.consumers[r.Client])
 	switch {
 	case r.Error != "":
@@ -113,11 +113,11 @@ func (a *applicationRecord) markReady(r model.Record) {
 	}
 }
 
-// setDue says when each life of one program must be ready. The first start does not count, unless it takes too long. A
+// setDue says when each process of one program must be ready. The first start does not count, unless it takes too long. A
 // restart may take as long as the first start did. A Go test does not poll often enough to measure that.
-func (a applicationRecord) setDue(lives []life, startsWithin time.Duration) {
-	for n := range lives {
-		l, first := &lives[n], lives[0]
+func (a applicationRecord) setDue(processes []process, startsWithin time.Duration) {
+	for n := range processes {
+		l, first := &processes[n], processes[0]
 		l.due = min(l.ready, l.To)
 		if isRestart := n > 0 && first.ready != facts.Never && !a.isGoTest; isRestart {
 			l.due = min(l.due, l.From+min(first.ready-first.From, startsWithin))
@@ -127,8 +127,8 @@ func (a applicationRecord) setDue(lives []life, startsWithin time.Duration) {
 	}
 }
 
-// instanceOf returns the name of the instance that a provider was in one life.
-func (a applicationRecord) instanceOf(provider string, l life) string {
+// instanceOf returns the name of the instance that a provider was in one run.
+func (a applicationRecord) instanceOf(provider string, l process) string {
 	for _, port := range l.ports {
 		if slices.Contains(a.state.Providers[provider].Ports.Former, port) {
 			return applications.FormerInstance(provider, port)
@@ -167,9 +167,9 @@ func (a applicationRecord) listOf(r model.Record, holder string, at time.Duratio
 	return v
 }
 
-// samplesOf returns what a consumer held during one life. One that shows no list in time holds an empty one, unless a
+// samplesOf returns what a consumer held during one run. One that shows no list in time holds an empty one, unless a
 // Go test may not have asked for it. Such a test records each response, so a response counts only for its moment.
-func (a applicationRecord) samplesOf(name string, l life, end time.Duration) (views []*facts.View) {
+func (a applicationRecord) samplesOf(name string, l process, end time.Duration) (views []*facts.View) {
 	lists := l.lists
 	if l.due < min(l.ready, l.To) && !a.isGoTest {
 		lists = slices.Insert(slices.Clone(lists), 0, model.Record{T: l.due, Client: name, Service: a.service})
@@ -190,16 +190,8 @@ func (a applicationRecord) samplesOf(name string, l life, end time.Duration) (vi
 	return views
 }
 
-// followApplications is followLists for a run with applications.
-func followApplications(all *facts.Lists, in history.Input) {
-	all.Held = map[model.Service]map[string][]*facts.View{}
-	for _, a := range applicationsOf(in) {
-		a.follow(all, in)
-	}
-}
-
 // follow adds the lists and the lapses of the service.
-func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
+func (a applicationRecord) follow(all *Lists, in history.Input) {
 	given := in.Scenario().Applications
 	startsWithin := cmp.Or(given.StartsWithin, model.DefaultStartsWithin)
 	var views []*facts.View
@@ -207,70 +199,68 @@ func (a applicationRecord) follow(all *facts.Lists, in history.Input) {
 		views = append(views, new(a.listOf(r, r.Node, r.T)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.consumers)) {
-		lives := endingBy(a.consumers[name], in.End())
-		a.setDue(lives, startsWithin)
-		for _, l := range lives {
+		processes := endingBy(a.consumers[name], in.End())
+		a.setDue(processes, startsWithin)
+		for _, l := range processes {
 			if given.ShowsList() {
 				views = append(views, a.samplesOf(name, l, in.End())...)
 			}
 		}
 	}
-	held := heldLists(views, func(facts.View) bool { return true })
-	maps.Copy(all.Held, held)
-	holders := holdersOf(in, held)[a.service]
-	for provider, lives := range a.providers {
-		ended := endingBy(lives, in.End())
+	viewers := track.Group(views)
+	maps.Copy(all.Viewers, viewers)
+	followers := followersOf(in, viewers, in.Design().PathOf(true))[a.service]
+	for _, provider := range slices.Sorted(maps.Keys(a.providers)) {
+		processes := a.providers[provider]
+		ended := endingBy(processes, in.End())
 		a.setDue(ended, startsWithin)
-		byInstance := map[string][]life{}
-		for n, l := range lives {
+		byInstance := map[string][]process{}
+		for n, l := range processes {
 			l.due = ended[n].due
-			if name := a.instanceOf(provider, l); lives[0].From < a.closing {
+			if name := a.instanceOf(provider, l); processes[0].From < a.closing {
 				byInstance[name] = append(byInstance[name], l)
 			}
 		}
-		for name, own := range byInstance {
+		for _, name := range slices.Sorted(maps.Keys(byInstance)) {
 			id := facts.InstanceID{Service: a.service, Key: model.InstanceKey{IP: name}}
-			exact := a.lifeOf(own, in.End(), 0, 0)
-			bounded := a.lifeOf(own, in.End(), in.Bounds.Sync, in.Bounds.RemovedAfter+in.Bounds.ExpirySlack)
-			// beyond its lease, a dead provider lingers
-			bounded.GonePeriods, bounded.DeadPeriods = bounded.DeadPeriods, nil
-			all.Owners[id], all.Live[id] = provider, bounded.LivePeriods
-			for _, dead := range exact.DeadPeriods {
-				all.Deaths = append(all.Deaths, facts.Death{Client: provider, At: dead.From})
+			l := a.lifeOf(provider, byInstance[name], in.End())
+			all.addOwner(in, id, l)
+			for _, dead := range l.dead {
+				all.Deaths = append(all.Deaths, Death{provider, dead.From})
 			}
-			for _, h := range holders {
-				h.addLapses(all, id, againstLife(exact, id), againstLife(bounded, id), periodOfLife(exact, id))
-				h.addDeadHealthy(all, id, exact.DeadPeriods, exact.DeadPeriods)
+			for _, f := range followers {
+				f.begin(id)
+				all.Lapses = append(all.Lapses, f.againstLife(l)...)
 			}
 		}
 	}
 }
 
-// endingBy returns a copy of some lives in which none lasts beyond a moment.
-func endingBy(lives []life, end time.Duration) []life {
-	lives = slices.Clone(lives)
-	for n := range lives {
-		lives[n].To = min(lives[n].To, end)
+// endingBy returns a copy of some processes in which none lasts beyond a moment.
+func endingBy(processes []process, end time.Duration) []process {
+	processes = slices.Clone(processes)
+	for n := range processes {
+		processes[n].To = min(processes[n].To, end)
 	}
-	return lives
+	return processes
 }
 
-// lifeOf returns when an instance must be listed, and when it must not. Lists may take the time toAppear to follow its
-// registration, and toExpire to follow its end. A provider that is paused or cut off is alive. What muster's closing
-// steps start or stop does not count.
-func (a applicationRecord) lifeOf(lives []life, end, toAppear, toExpire time.Duration) (periods allowed.Life) {
-	for i, l := range lives {
-		next := facts.Never
-		if i+1 < len(lives) {
-			next = lives[i+1].From
+// lifeOf returns the life of an instance that some processes of a provider had. A provider that is paused or cut off is
+// alive. What muster's closing steps start or stop does not count.
+func (a applicationRecord) lifeOf(provider string, processes []process, end time.Duration) life {
+	l := life{owner: provider}
+	for i, p := range processes {
+		next := end
+		if i+1 < len(processes) {
+			next = processes[i+1].From
 		}
-		if from := l.due + toAppear; from < min(l.To, end) && l.From < a.closing {
-			periods.LivePeriods = append(periods.LivePeriods, facts.Span{From: from, To: l.To})
+		if p.due < min(p.To, end) && p.From < a.closing {
+			l.live = append(l.live, facts.Span{From: p.due, To: p.To})
 		}
-		if l.To < a.closing && l.To+toExpire < next {
-			periods.DeadPeriods = append(periods.DeadPeriods, facts.Span{From: l.To + toExpire, To: next})
+		if p.To < min(a.closing, next) {
+			l.dead = append(l.dead, facts.Span{From: p.To, To: next})
 		}
 	}
-	periods.HealthyPeriods = periods.LivePeriods
-	return periods
+	l.healthy = l.live
+	return l
 }

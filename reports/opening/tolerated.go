@@ -1,4 +1,4 @@
-package reports
+package opening
 
 import (
 	"cmp"
@@ -52,7 +52,7 @@ var tolerated = map[verdict.Tolerance]string{
 	verdict.LatePush:               "subscribers learned of changes late",
 }
 
-// describeTolerance returns what a tolerance has let pass, followed by its name and how often it did.
-func describeTolerance(name verdict.Tolerance, howOften string) string {
+// DescribeTolerance returns what a tolerance has let pass, followed by its name and how often it did.
+func DescribeTolerance(name verdict.Tolerance, howOften string) string {
 	return fmt.Sprintf("%s (%s, %s)", cmp.Or(tolerated[name], "a known weakness"), name, howOften)
 }

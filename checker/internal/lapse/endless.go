@@ -1,7 +1,8 @@
-package measure
+package lapse
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/account"
@@ -14,6 +15,38 @@ import (
 	"muster/model"
 	"muster/model/words"
 )
+
+// This file finds the calls that fail until the end of a run.
+
+// Unrecovered returns the lapses that never recovered.
+func Unrecovered(in history.Input) []*account.Lapse {
+	return slices.DeleteFunc(slices.Clone(OfCalls(in)), func(l *account.Lapse) bool { return !l.Calls.NeverRecovered })
+}
+
+func (f *callFollower) hadToSucceed(o *model.Operation) bool {
+	standing, _ := requests.DutiesOf(f.in).Standing(o)
+	return standing == account.Violated
+}
+
+// isOverdue reports whether a lapse never ended although its calls had to succeed.
+func (f *callFollower) isOverdue(l *account.Lapse) bool {
+	if !l.Calls.IsOngoing {
+		return false
+	}
+	last, _ := requests.DutiesOf(f.in).Overdue(l.Calls.Troubled)
+	return last != nil
+}
+
+// isAnsweredLater reports whether the nodes of a lapse went on serving, also if only for other clients. Any later
+// answer of its row counts, but for a partial lapse only one of its kind, or one that came much later.
+func (f *callFollower) isAnsweredLater(l *account.Lapse) bool {
+	lastTry := l.Calls.Troubled[len(l.Calls.Troubled)-1].Invoked.T
+	return slices.ContainsFunc(facts.InvokedFrom(ByRow(f.in)[l.Row], lastTry+1), func(o *model.Operation) bool {
+		isThere := l.Place == account.AtClients || l.Viewer == "" || history.NodeOf(o) == l.Viewer
+		isSimilar := !l.Calls.IsPartial || l.Has(f.design.AnyKindOf(&o.Invoked)) || o.Invoked.T > lastTry+facts.LongOutage
+		return isThere && isSimilar && isAnswered(o)
+	})
+}
 
 // stop is a row that served at no node until the end of a run, although some node ran and had the majority that it
 // needs. No promise, bound or tolerance changes that.
@@ -47,10 +80,10 @@ func Stopped(in history.Input) conclude.Doubt {
 		"connected", words.ListOf(titles), words.Tenths(from))
 }
 
-// isStop reports whether an outage has a call of a stop.
-func isStop(in history.Input, o account.Outage) bool {
-	return o.IsOngoing && slices.ContainsFunc(stopsOf(in), func(s stop) bool {
-		return slices.ContainsFunc(o.Troubled, s.has)
+// isStop reports whether a lapse has a call of a stop.
+func isStop(in history.Input, l *account.Lapse) bool {
+	return l.Calls.IsOngoing && slices.ContainsFunc(stopsOf(in), func(s stop) bool {
+		return slices.ContainsFunc(l.Calls.Troubled, s.has)
 	})
 }
 
@@ -66,8 +99,8 @@ func stopsOf(in history.Input) []stop {
 			return nil
 		}
 		for _, row := range account.Rows {
-			failed := servableFailures(in, sinceLastAnswer(countedIn(in).answersByRow[row]))
-			if len(failed) > 0 && lastEnd(failed)-failed[0].Invoked.T >= in.Bounds.Sync {
+			failed := servableFailures(in, sinceLastAnswer(ByRow(in)[row]))
+			if row.Use != account.Others && len(failed) > 0 && facts.LastEnd(failed)-failed[0].Invoked.T >= in.Bounds.Sync {
 				all = append(all, stop{Row: row, failed: failed})
 			}
 		}
@@ -77,20 +110,20 @@ func stopsOf(in history.Input) []stop {
 
 // sinceLastAnswer returns the calls that were sent after the last success among them.
 func sinceLastAnswer(calls []*model.Operation) []*model.Operation {
-	return facts.InvokedFrom(calls, lastEnd(selected(calls, account.Succeeded))+1)
+	return facts.InvokedFrom(calls, facts.LastEnd(facts.Selected(calls, isAnswered))+1)
 }
 
 // servableFailures returns those of some failed calls that their nodes could have served. Some clients insist
 // on one node while others may work, so they count only if no node that could serve them was left untried.
 func servableFailures(in history.Input, failed []*model.Operation) []*model.Operation {
-	tried := nodesOf(failed)
-	isUntried := func(node string) bool { return !slices.Contains(tried, node) }
-	return selected(failed, func(o *model.Operation) bool {
+	tried, _ := facts.Grouped(failed, history.NodeOf, strings.Compare)
+	isUntried := func(node string) bool { return tried[node] == nil }
+	return facts.Selected(failed, func(o *model.Operation) bool {
 		nodes := requests.DutiesOf(in).Servable(o)
 		switch node := history.NodeOf(o); {
 		case node == "":
 			return len(nodes) > 0
-		case staysAtNode(o):
+		case StaysAtNode(o):
 			return slices.Contains(nodes, node) && !slices.ContainsFunc(nodes, isUntried)
 		default:
 			return slices.Contains(nodes, node)
