@@ -50,6 +50,7 @@ func (s *shownRun) overview(narrow bool) plots.Overview {
 		mark := plots.Violation{At: s.timeline.Lasted, Property: string(v.Property)}
 		if at := slices.IndexFunc(v.Evidence, func(e verdict.Evidence) bool { return e.T > 0 }); at >= 0 {
 			mark.At, mark.Node = v.Evidence[at].T, v.Evidence[at].Node
+			mark.Group = s.pathOf(v.Evidence[at]).Title()
 		}
 		o.Violations = append(o.Violations, mark)
 	}
@@ -84,6 +85,27 @@ func (s *shownRun) overview(narrow bool) plots.Overview {
 	}
 	o.Blocks = append(applications, o.Blocks...)
 	return o
+}
+
+// pathOf returns the path of the service that a piece of evidence names, or else of its operation. It returns
+// account.Only if it names neither.
+func (s *shownRun) pathOf(e verdict.Evidence) account.Path {
+	design := s.design()
+	for i := range s.history.Records {
+		r := &s.history.Records[i]
+		isOfService := e.Service != nil && r.Service == *e.Service
+		isOperation := e.Service == nil && e.Op != 0 && r.Client == e.Client && r.Op == e.Op
+		if r.Phase != model.Invoke || !isOfService && !isOperation {
+			continue
+		}
+		switch row, hasRow := design.RowOf(r); {
+		case hasRow && isOfService:
+			return design.PathOf(r.Ephemeral)
+		case hasRow:
+			return row.Path
+		}
+	}
+	return account.Only
 }
 
 // withSilences adds the period in which clients fell silent to the faults. The load causes that, so no plan has it.

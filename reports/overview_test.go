@@ -65,6 +65,29 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 	require.Equal(t, s.Figures.WrongLists, unjudged.withFigures().Figures.WrongLists)
 }
 
+func TestAViolationBelongsToThePathOfItsEvidence(t *testing.T) {
+	s, err := readShownRun(t.Context(), newFixture(1).write(t, run.Folder(t.TempDir())))
+	require.NoError(t, err)
+	stock := model.Service{Name: "stock"}
+	s.history.Records = append(s.history.Records,
+		model.Record{Phase: model.Invoke, Client: "a", Op: 1, Call: model.Register, Service: orders, Ephemeral: true},
+		model.Record{Phase: model.Invoke, Client: "a", Op: 2, Call: model.Register, Service: stock})
+	for _, c := range []struct {
+		evidence verdict.Evidence
+		want     string
+	}{
+		{verdict.Evidence{Service: &orders}, "Distro (AP)"},
+		{verdict.Evidence{Service: &stock, Client: "a", Op: 1}, "Raft (CP)"}, // one poll covers many services
+		{verdict.Evidence{Client: "a", Op: 1}, "Distro (AP)"},
+		{verdict.Evidence{Client: "a", Op: 2}, "Raft (CP)"},
+		{verdict.Evidence{}, ""},
+	} {
+		c.evidence.T = time.Second
+		s.Verdicts = []verdict.Verdict{{Outcome: verdict.Violated, Evidence: []verdict.Evidence{c.evidence}}}
+		require.Equal(t, c.want, s.overview(false).Violations[0].Group, "%+v", c.evidence)
+	}
+}
+
 func TestOutcomesAsClientsExperienceThem(t *testing.T) {
 	for _, c := range []struct {
 		answer model.Record

@@ -36,8 +36,8 @@ type Overview struct {
 type Violation struct {
 	At       time.Duration
 	Property string
-	// Node names the block that showed it, if any.
-	Node string
+	// Node and Group name the block that showed it, if any. Without a Group, it is marked in each block of the node.
+	Node, Group string
 }
 
 // Block is one node or application in an Overview.
@@ -78,11 +78,11 @@ const (
 // overviewRow is one line of an overview. A row without draw is a gap.
 type overviewRow struct {
 	name, remark string
-	// node names the row's block. A minor row is indented below the first row of its block.
-	node   string
-	minor  bool
-	height vg.Length
-	draw   func(strip)
+	// node and group name the row's block. A minor row is indented below the first row of its block.
+	node, group string
+	minor       bool
+	height      vg.Length
+	draw        func(strip)
 }
 
 // Draw returns the picture, the area that its time axis spans, and the areas of its violations, faults and wrong lists.
@@ -102,7 +102,9 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	scale := timeScale{left, full - marginRight, o.length()}
 	sheet := &sheet{Overview: o, scale: scale, rows: slices.Concat(o.violationRows(scale), o.faultRows(scale), blocks)}
 
-	p := newPanel("", blockGap, 0, o.length().Seconds())
+	legend := o.legend(full - left - marginRight)
+	sheet.legend = legend[1:]
+	p := newPanel("", blockGap+stripHeight*vg.Length(len(sheet.legend)), 0, o.length().Seconds())
 	for _, r := range sheet.rows {
 		p.height += r.height
 	}
@@ -112,9 +114,7 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	p.left = left
 	p.plot.HideY()
 	p.plot.X.Tick.Marker = o.ticks(scale, ticks)
-	if slices.ContainsFunc(o.Blocks, func(b Block) bool { return len(b.Operations) > 0 }) {
-		p.legend = callLegend
-	}
+	p.legend = legend[0]
 	p.add(sheet)
 	picture = renderIn(full, "overview", "Overview of the run", o.Note, nil, p)
 	whole := vg.Point{X: full, Y: titleHeight + p.height + axisHeight}
@@ -122,6 +122,44 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 		areas = append(areas, a.within(whole))
 	}
 	return picture, sheet.data.within(whole), areas
+}
+
+// legend returns the colours that the picture uses, in at least one line of at most a width.
+func (o Overview) legend(room vg.Length) [][]entry {
+	var all []entry
+	add := func(isUsed bool, entries ...entry) {
+		if isUsed && !slices.Contains(all, entries[0]) {
+			all = append(all, entries...)
+		}
+	}
+	add(len(o.Violations) > 0, entry{"violation", bad, diamond})
+	for _, b := range o.Blocks {
+		add(len(b.Operations) > 0, callLegend...)
+	}
+	for _, b := range o.Blocks {
+		add(len(b.WrongLists) > 0, entry{"list out of date", wrong, block})
+	}
+	for _, b := range o.Blocks {
+		for _, s := range b.Stretches {
+			isStopped := s.State == Down || s.State == Paused
+			add(!b.Application && s.State == Leader, entry{"leader", good, block})
+			add(!b.Application && s.State == Candidate, entry{"candidate", quiet, block})
+			add(!b.Application && isStopped, entry{"down or paused", gone, block})
+		}
+	}
+	for _, w := range o.Windows {
+		add(w.Family != "", entry{string(w.Family) + " fault", faultHue(w.Family), faultBar})
+	}
+	lines := [][]entry{nil}
+	used := widthOf(o.note())
+	for _, e := range all {
+		if used += e.width(); used > room {
+			lines = append(lines, nil)
+			used = e.width()
+		}
+		lines[len(lines)-1] = append(lines[len(lines)-1], e)
+	}
+	return lines
 }
 
 // ticks labels the axis in seconds, and in a live run also with the time of day.
@@ -150,7 +188,10 @@ func (o Overview) blockRows() (rows []overviewRow) {
 		if beginsGroup {
 			rows = append(rows, overviewRow{name: b.Group, height: barHeight, draw: strip.divider})
 		}
-		rows = append(rows, o.rowsOf(b)...)
+		for _, r := range o.rowsOf(b) {
+			r.group = b.Group
+			rows = append(rows, r)
+		}
 	}
 	return rows
 }
@@ -258,8 +299,10 @@ type sheet struct {
 	Overview
 	scale timeScale
 	rows  []overviewRow
-	data  drawnArea
-	areas []drawnArea
+	// legend holds the lines of the legend after its first.
+	legend [][]entry
+	data   drawnArea
+	areas  []drawnArea
 }
 
 // drawnArea is an Area in the canvas's coordinates.
@@ -277,15 +320,19 @@ func (a drawnArea) within(whole vg.Point) Area {
 }
 
 func (s *sheet) Plot(c draw.Canvas, p *plot.Plot) {
+	for _, line := range s.legend {
+		c.Max.Y -= stripHeight
+		drawLegend(c, line, vg.Point{X: c.Min.X, Y: c.Max.Y + 3})
+	}
 	s.data.box = c.Rectangle
 	for _, tick := range p.X.Tick.Marker.Ticks(p.X.Min, p.X.Max) {
 		x := c.X(p.X.Norm(tick.Value))
 		c.StrokeLine2(draw.LineStyle{Color: rule.solid(), Width: 0.6}, x, c.Min.Y, x, c.Max.Y)
 	}
 	top := c.Max.Y - 2
-	var heads []strip // the first row of each block
+	var blocks []strip // each spans the rows of a block
 	for _, r := range s.rows {
-		one := strip{Canvas: c, sheet: s, node: r.node}
+		one := strip{Canvas: c, sheet: s, node: r.node, group: r.group}
 		one.Min.Y, one.Max.Y = top-r.height+1.5, top
 		top -= r.height
 		if r.draw == nil {
@@ -293,26 +340,29 @@ func (s *sheet) Plot(c draw.Canvas, p *plot.Plot) {
 		}
 		one.name(r)
 		r.draw(one)
-		if r.node != "" && !r.minor {
-			heads = append(heads, one)
+		if n := len(blocks); n > 0 && blocks[n-1].node == r.node && blocks[n-1].group == r.group {
+			blocks[n-1].Min.Y = one.Min.Y
+		} else if r.node != "" {
+			blocks = append(blocks, one)
 		}
 	}
 	for _, v := range s.Violations {
-		for i, head := range heads {
+		for i, b := range blocks {
 			x := s.scale.x(v.At)
 			if i == 0 {
-				c.StrokeLine2(draw.LineStyle{Color: bad.solid(), Width: 1}, x, c.Min.Y, x, head.Max.Y+blockGap)
+				c.StrokeLine2(draw.LineStyle{Color: bad.solid(), Width: 1}, x, c.Min.Y, x, b.Max.Y+blockGap)
 			}
-			if head.node == v.Node {
-				head.diamond(x)
+			if b.node == v.Node && (v.Group == "" || v.Group == b.group) {
+				c.StrokeLine2(draw.LineStyle{Color: bad.solid(), Width: 3}, x, b.Min.Y, x, b.Max.Y)
+				b.diamond(x)
 			}
 		}
 	}
 }
 
-func (s *sheet) note() string {
-	if s.Narrow { // the legend takes the whole line
+func (o Overview) note() string {
+	if o.Narrow { // the legend takes the whole line
 		return ""
 	}
-	return s.Note
+	return o.Note
 }

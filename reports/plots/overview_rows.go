@@ -14,8 +14,8 @@ import (
 // strip is the part of the canvas that belongs to one row of an overview.
 type strip struct {
 	draw.Canvas
-	sheet *sheet
-	node  string
+	sheet       *sheet
+	node, group string
 }
 
 // name writes a row's name into the left margin.

@@ -58,6 +58,19 @@ type entry struct {
 	mark  mark
 }
 
+func (e entry) width() vg.Length { return 12 + widthOf(e.label) + 12 }
+
+// drawLegend draws entries in one line, which begins at a point of its baseline.
+func drawLegend(c draw.Canvas, entries []entry, at vg.Point) {
+	label := style(faint)
+	label.YAlign = draw.YBottom
+	for _, e := range entries {
+		e.mark.draw(&c, e.hue, at.Add(vg.Point{X: 4, Y: 4}))
+		c.FillText(label, at.Add(vg.Point{X: 12}), e.label)
+		at.X += e.width()
+	}
+}
+
 // panel is one plot of a picture. Panels are stacked and share the horizontal axis.
 type panel struct {
 	title  string
@@ -182,13 +195,7 @@ func (p *panel) drawTitle(whole draw.Canvas, bottom vg.Length) {
 		whole.FillText(title, vg.Point{X: at, Y: baseline}, p.title)
 		at += widthOf(p.title) + 14
 	}
-	label := style(faint)
-	label.YAlign = draw.YBottom
-	for _, e := range p.legend {
-		e.mark.draw(&whole, e.hue, vg.Point{X: at + 4, Y: baseline + 4})
-		whole.FillText(label, vg.Point{X: at + 12, Y: baseline}, e.label)
-		at += 12 + widthOf(e.label) + 12
-	}
+	drawLegend(whole, p.legend, vg.Point{X: at, Y: baseline})
 	var notes []string
 	for _, note := range p.notes {
 		if said := note(); said != "" {
@@ -196,7 +203,9 @@ func (p *panel) drawTitle(whole draw.Canvas, bottom vg.Length) {
 		}
 	}
 	if len(notes) > 0 {
+		label := style(faint)
 		label.XAlign = draw.XRight
+		label.YAlign = draw.YBottom
 		whole.FillText(label, vg.Point{X: whole.Max.X - marginRight, Y: baseline}, strings.Join(notes, "; "))
 	}
 }

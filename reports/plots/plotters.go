@@ -21,6 +21,9 @@ const (
 	triangle
 	line
 	block
+	diamond
+	// faultBar is a pale block with a solid left edge.
+	faultBar
 )
 
 // path appends the mark to a path. Sharing one path keeps thousands of marks small.
@@ -42,6 +45,15 @@ func (m mark) path(path *vg.Path, at vg.Point) {
 	case line:
 		path.Move(vg.Point{X: at.X - 5, Y: at.Y})
 		path.Line(vg.Point{X: at.X + 5, Y: at.Y})
+	case diamond:
+		path.Move(vg.Point{X: at.X - 4.5, Y: at.Y})
+		path.Line(vg.Point{X: at.X, Y: at.Y + 4.5})
+		path.Line(vg.Point{X: at.X + 4.5, Y: at.Y})
+		path.Line(vg.Point{X: at.X, Y: at.Y - 4.5})
+		path.Close()
+	case faultBar:
+		path.Move(vg.Point{X: at.X - 4, Y: at.Y - 4})
+		path.Line(vg.Point{X: at.X - 4, Y: at.Y + 4})
 	case block:
 		*path = append(*path,
 			vg.Rectangle{Min: vg.Point{X: at.X - 4, Y: at.Y - 4}, Max: vg.Point{X: at.X + 4, Y: at.Y + 4}}.Path()...)
@@ -60,7 +72,12 @@ func (m mark) strokeWidth() vg.Length {
 }
 
 func (m mark) draw(c *draw.Canvas, h hue, at vg.Point) {
-	var path vg.Path
+	var path, behind vg.Path
+	if m == faultBar {
+		block.path(&behind, at)
+		c.SetColor(h.faded(0.3))
+		c.Fill(behind)
+	}
 	m.path(&path, at)
 	paint(c, h, m, path)
 }
@@ -69,7 +86,7 @@ func paint(c *draw.Canvas, h hue, m mark, path vg.Path) {
 	if len(path) == 0 {
 		return
 	}
-	if m == block {
+	if m == block || m == diamond {
 		c.SetColor(h.solid())
 		c.Fill(path)
 		return
