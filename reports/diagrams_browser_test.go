@@ -16,6 +16,7 @@ import (
 )
 
 // orderedRun writes a run that passes. alice registers 40 versions of an instance, a second apart, and bob reads each.
+// Her last write gets no answer.
 func orderedRun(t *testing.T) run.Folder {
 	f := newFixture(1)
 	f.verdicts = []verdict.Verdict{{Property: verdict.Linearizable, Outcome: verdict.Holds}}
@@ -35,6 +36,10 @@ func orderedRun(t *testing.T) run.Folder {
 			Read: model.ReadLinearizable,
 		}, model.Record{Instances: []model.Instance{instance}}, time.Millisecond)...)
 	}
+	h.Records = append(h.Records, model.Record{
+		T: 45 * time.Second, Client: "<i>alice", Op: 41, Phase: model.Invoke, Call: model.Register, Node: "n1",
+		Service: orders, Instance: &model.Instance{IP: "10.1.0.8", Port: 80, Cluster: "DEFAULT", Weight: 1},
+	})
 	var history bytes.Buffer
 	require.NoError(t, model.WriteHistory(&history, h))
 	require.NoError(t, folder.WriteFile(run.HistoryFile, history.Bytes()))
@@ -99,7 +104,7 @@ func TestDiagramsInABrowser(t *testing.T) {
 		require.Equal(t, "1", v.run(frame+`.querySelectorAll(".selected").length`))
 		for _, step := range [][2]string{
 			{kb.ArrowLeft, "bob, operation 35"}, {kb.Home, "alice, operation 1 "}, {kb.ArrowUp, "bob, operation 1 "},
-			{kb.End, "bob, operation 40"}, {kb.ArrowDown, "alice, operation 40"},
+			{kb.End, "alice, operation 41"}, {kb.ArrowUp, "bob, operation 40"}, {kb.ArrowDown, "alice, operation 40"},
 		} {
 			v.press(step[0])
 			require.Contains(t, text("details"), step[1])

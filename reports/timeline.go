@@ -81,7 +81,8 @@ func evidenceLink(property verdict.Property, e verdict.Evidence) string {
 }
 
 func incidentLink(i verdict.Incident) string {
-	f := focusOn(i.Evidence, i.Harm())
+	const maxLabel = 160
+	f := focusOn(i.Evidence, words.Truncated(i.Harm(), maxLabel))
 	f.From, f.To, f.Viewers = i.From, i.To, i.Viewers
 	return timeline.Link(f)
 }

@@ -9,5 +9,5 @@
 //	details.js  shows the details of a mark, and what each node lists at a moment
 //	served.js   asks muster serve for re-runs
 //	diagrams.js shows porcupine's diagrams of the history
-//	main.js     keeps the state, and handles pointer and keyboard events
+//	main.js     keeps the state, and handles pointer and keyboard events, and the links that [Link] makes
 package timeline

@@ -144,7 +144,8 @@ class Timeline {
     const name = wanted.get("mark") ?? (!wanted.has("at") && focus?.text);
     const began = time("at", t);
     const marks = this.state.lanes.flatMap((lane) => between(lane.marks, began - 1, began))
-      .filter((mark) => name && title(mark).startsWith(name));
+      .filter((mark) => name && title(mark).startsWith(name))
+      .filter((mark) => wanted.has("mark") || ["evidence", "fault"].includes(mark.kind));
     const mark = marks.find((each) => each.item === focus?.item && each.node === focus?.node) ?? marks[0];
     if (mark) this.select(mark);
     else this.moveTo(time("at", (t + end) / 2), name ? focus : undefined);
