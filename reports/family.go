@@ -46,8 +46,22 @@ type familyPage struct {
 	Failures []pair
 	// Notes say what was excused or not judged in the run that the folder holds.
 	Notes []brief.Note
-	// Places has the failed ones first.
-	Places []run.Place
+	// Targets sum up the places by their class. In both lists, the failed ones come first.
+	Targets []familyTarget
+	Places  []run.Place
+	// Untried counts the places at which runs were planned, but not all made. Untouched counts those at which no
+	// fault had anything to disturb.
+	Untried, Untouched int
+	// Surveys counts the runs that have only listed places.
+	Surveys int
+	Served  bool
+}
+
+// familyTarget is the sum of some places.
+type familyTarget struct {
+	run.Place
+	// Tried counts the places with a run.
+	Places, Tried int
 }
 
 // showFamily returns what a page says of the run's family, or nil if it has none.
@@ -55,24 +69,45 @@ func (r Result) showFamily() *familyPage {
 	if r.Tally == nil {
 		return nil
 	}
-	p := &familyPage{Run: r.Run, Tally: *r.Tally, Subject: r.subject().Value}
+	p := &familyPage{Run: r.Run, Tally: *r.Tally, Subject: r.subject().Value, Surveys: r.Tally.Runs}
 	p.Notes = append(caveats(r), partlyChecked([]Result{r})...)
 	for _, failure := range r.Tally.Failures {
 		p.Failures = append(p.Failures, pair{failure.Claim, path.Join(failure.Folder, run.ReportFile)})
 	}
+	for _, place := range r.Tally.Places {
+		p.add(place)
+	}
+	slices.SortFunc(p.Targets, func(a, b familyTarget) int {
+		return cmp.Or(cmp.Compare(b.Failed, a.Failed), cmp.Compare(a.Name, b.Name))
+	})
 	p.Places = slices.SortedStableFunc(slices.Values(r.Tally.Places), func(a, b run.Place) int {
 		return cmp.Compare(b.Failed, a.Failed)
 	})
 	return p
 }
 
-// writeFamily writes the page of a family that has passed.
-func (r Result) writeFamily() error {
-	text, err := page("family.html", r.showFamily())
-	if err != nil {
-		return err
+// add counts a place in its target.
+func (p *familyPage) add(place run.Place) {
+	name := cmp.Or(place.Target, "all "+p.Tally.Unit)
+	i := slices.IndexFunc(p.Targets, func(t familyTarget) bool { return t.Name == name })
+	if i < 0 {
+		i = len(p.Targets)
+		p.Targets = append(p.Targets, familyTarget{Place: run.Place{Name: name}})
 	}
-	return r.Folder.WriteFile(run.ReportFile, text)
+	sum := &p.Targets[i]
+	sum.Places++
+	sum.Tried += min(place.Made, 1)
+	sum.Trials += place.Trials
+	sum.Made += place.Made
+	p.Surveys -= place.Made
+	sum.Failed += place.Failed
+	sum.Faults = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sum.Faults, place.Faults))))
+	switch {
+	case place.Trials == 0:
+		p.Untouched++
+	case place.Made < place.Trials:
+		p.Untried++
+	}
 }
 
 // writeFurtherFailures writes the pages of the trials below a family's folder.

@@ -64,6 +64,9 @@ type indexPage struct {
 	Failures  []shownFailure
 	Scenarios []indexScenario
 	Pictures  []shownPicture
+	// Unfinished are the runs that have not ended. The other fields leave them out.
+	Unfinished []runLink
+	IsRunning  bool
 }
 
 // OpensWithTables reports whether the scenarios are so few that their tables come first.
@@ -81,7 +84,10 @@ type indexScenario struct {
 	Worst string
 }
 
-type indexRun struct{ Seed, Link, Interrupted string }
+type indexRun struct {
+	Seed, Link, Interrupted string
+	IsUnfinished            bool
+}
 
 // indexRow is one property over the seeds.
 type indexRow struct {
@@ -93,10 +99,17 @@ type indexCell struct {
 	Mood, Symbol, Link, Title string
 }
 
-func indexOf(out string, results []Result) (indexPage, error) {
+func indexOf(out string, results []Result) (indexPage, error) { return indexWhile(false, out, results) }
+
+// indexWhile returns the index. isRunning is set if another command is still making runs.
+func indexWhile(isRunning bool, out string, results []Result) (indexPage, error) {
+	results, unfinished := splitUnfinished(results)
 	count, omitted, err := overviewOf(results, out)
 	if err != nil {
 		return indexPage{}, err
+	}
+	if isRunning {
+		forgetInterruptions(&count, &omitted)
 	}
 	p := indexPage{Omitted: append(omitted.lines(), knownOf(results...).Lines()...)}
 	var rows []matrixRow
@@ -110,7 +123,9 @@ func indexOf(out string, results []Result) (indexPage, error) {
 				return p, fmt.Errorf("the index in %s cannot link to %s: %w", out, r.Folder, err)
 			}
 			links[r.Folder] = link + "/" + run.ReportFile
-			one.Runs = append(one.Runs, indexRun{Seed: r.Seed(), Link: links[r.Folder], Interrupted: r.Run.Interrupted})
+			one.Runs = append(one.Runs, indexRun{
+				r.Seed(), links[r.Folder], r.Run.Interrupted, r.Run.Ending().Kind == run.Unfinished,
+			})
 			failures.Add(r)
 		}
 		rows = append(rows, g.matrixRow(one.Runs))
@@ -141,7 +156,7 @@ func indexOf(out string, results []Result) (indexPage, error) {
 	} else if len(results) == 1 {
 		p.Report = links[results[0].Folder]
 	}
-	return p, nil
+	return p, p.addUnfinished(isRunning, out, unfinished)
 }
 
 // worstHarm describes the worst harm of the group's runs.

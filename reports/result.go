@@ -119,7 +119,7 @@ func completed(r run.Run, verdicts []verdict.Verdict) []verdict.Verdict {
 		if len(verdicts) > 0 {
 			reason = "no checker has checked this property"
 		}
-		if r.Interrupted != "" {
+		if r.Interrupted != "" && r.Ending().Kind != run.Unfinished {
 			reason = "the run was interrupted: " + r.Interrupted
 		}
 		byProperty[property] = verdict.Verdict{

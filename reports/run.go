@@ -43,25 +43,40 @@ func WriteRunOf(ctx context.Context, in checker.Input) error {
 
 // write writes the report and its pictures into the run's folder.
 func (s *shownRun) write(ctx context.Context) error {
-	if s.isPassedFamily() {
-		return s.writeFamily()
-	}
-	shown, err := checker.Interruptibly(ctx, s.page)
+	r, err := checker.Interruptibly(ctx, func() (report, error) { return s.report(ctx, false) })
 	if err != nil {
 		return err
 	}
-	text, err := checker.Interruptibly(ctx, func() ([]byte, error) { return s.render(ctx, shown) })
-	if err != nil {
+	if err := writePictures(ctx, s.Folder, r.pictures); err != nil {
 		return err
 	}
-	pictures := append([]shownPicture{{Picture: shown.Overviews[0].Picture}}, shown.Pictures...)
-	if err := writePictures(ctx, s.Folder, pictures); err != nil {
-		return err
-	}
-	if err := s.Folder.WriteFile(run.ReportFile, text); err != nil {
+	if err := s.Folder.WriteFile(run.ReportFile, r.text); err != nil {
 		return fmt.Errorf("writing the report: %w", err)
 	}
 	return s.writeFurtherFailures(ctx)
+}
+
+// report is a run's page, and the pictures that it links to.
+type report struct {
+	text     []byte
+	pictures []shownPicture
+}
+
+// report renders the page of any kind of run. A served page only gains the controls that need the server.
+func (s *shownRun) report(ctx context.Context, isServed bool) (report, error) {
+	if s.isPassedFamily() {
+		shown := s.showFamily()
+		shown.Served = isServed
+		text, err := page("family.html", shown)
+		return report{text: text}, err
+	}
+	shown, err := s.page()
+	if err != nil {
+		return report{}, err
+	}
+	shown.Served = isServed
+	text, err := s.render(ctx, shown)
+	return report{text, append([]shownPicture{{Picture: shown.Overviews[0].Picture}}, shown.Pictures...)}, err
 }
 
 // writePictures writes plots/*.svg into a folder.
@@ -107,10 +122,12 @@ type runPage struct {
 	Applications *shownApplications
 	// KeyValue is set if the page must speak of keys and values instead of services and instances.
 	KeyValue bool
-	// Served is set if muster serve shows the page. NextSeed is the seed that it suggests for a fork.
-	Served   bool
-	NextSeed uint64
+	// Served is set if muster serve shows the page.
+	Served bool
 }
+
+// NextSeed returns the seed that a served page suggests for a fork.
+func (p runPage) NextSeed() uint64 { return p.Run.Seed + 1 }
 
 type pair struct{ Name, Value string }
 

@@ -3,9 +3,15 @@ package reports
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io/fs"
 	"path"
+	"path/filepath"
+	"slices"
+	"strings"
 
+	"muster/model/explanation"
+	"muster/model/filelock"
 	"muster/model/run"
 )
 
@@ -16,12 +22,8 @@ func ServedRun(ctx context.Context, folder run.Folder) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	shown, err := s.page()
-	if err != nil {
-		return nil, err
-	}
-	shown.Served, shown.NextSeed = true, s.Run.Seed+1
-	return s.render(ctx, shown)
+	r, err := s.report(ctx, true)
+	return r.text, err
 }
 
 // ServedSweep returns the page that a sweep wrote into a folder, or nil. It cannot be regenerated, because most of a
@@ -34,11 +36,39 @@ func ServedSweep(files fs.FS, folder string) []byte {
 	return text
 }
 
-// ServedIndex returns the index page for runs below a folder, and writes nothing.
-func ServedIndex(out string, results []Result) ([]byte, error) {
-	shown, err := indexOf(out, results)
+// ServedIndex returns the index page of the readable runs below a folder, and writes nothing.
+func ServedIndex(out string) ([]byte, error) {
+	folders, err := run.Find(out)
+	if err != nil {
+		return nil, err
+	}
+	// As in a stored index, a reduced run is reached from the page of its original.
+	results, err := ReadResults(slices.DeleteFunc(folders, func(f run.Folder) bool {
+		return strings.HasSuffix(string(f), explanation.ReducedSuffix)
+	}))
+	if len(results) == 0 && err != nil {
+		return nil, err
+	}
+	shown, err := indexWhile(isBeingWritten(out, results), out, results)
 	if err != nil {
 		return nil, err
 	}
 	return page("index.html", shown)
+}
+
+// isBeingWritten reports whether a command holds the lock of out, or of a folder that holds one of the runs.
+func isBeingWritten(out string, results []Result) bool {
+	folders := map[string]bool{out: true}
+	for _, r := range results {
+		folders[filepath.Dir(string(r.Folder))] = true
+	}
+	for folder := range folders {
+		switch unlock, err := filelock.TryLock(folder); {
+		case err == nil:
+			unlock()
+		case errors.Is(err, filelock.ErrHeld):
+			return true
+		}
+	}
+	return false
 }

@@ -119,11 +119,9 @@ func busyStory(t *testing.T, operations int) *shownRun {
 func TestALargeServedTimelineInABrowser(t *testing.T) {
 	slow.Test(t, "it draws 100,000 operations, and starts a browser")
 	s := busyStory(t, 100_000)
-	shown, err := s.page()
+	served, err := s.report(t.Context(), true)
 	require.NoError(t, err)
-	shown.Served, shown.NextSeed = true, 2
-	text, err := s.render(t.Context(), shown)
-	require.NoError(t, err)
+	text := served.text
 	t.Logf("100,000 operations: %d bytes", len(text))
 	require.Less(t, len(text), 5_000_000)
 	finish, stopped := make(chan bool), make(chan bool, 1)

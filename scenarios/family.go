@@ -22,6 +22,8 @@ type Family struct {
 	Name, Claim, Source string
 	// Unit says what the places of its trials are, in the plural: "places".
 	Unit string
+	// Limits are sentences about what it never tries.
+	Limits []string
 	// IsHeavy is set if one trial takes as long as dozens of drawn cases. A search then takes it only by name.
 	IsHeavy bool
 	// Members returns the trials that are known in advance. Each is a built-in scenario, which is fitted to the system
@@ -38,6 +40,10 @@ type Family struct {
 type Trial struct {
 	// Places names what it tries. Several trials may try one place in different ways.
 	Places []string
+	// Target names in plain words the class of its places, and Faults what it does to them. A family's page has a row
+	// for each Target.
+	Target string
+	Faults []string
 	// Site is where its fault aims, if it is a branch.
 	Site Site
 	// Scenario has a Claim that tells it apart from the other trials.

@@ -25,6 +25,10 @@ func everyChange() Family {
 			"change, and keeps it for longer than any timer.",
 		Source: "A random load rarely makes the change that matters, such as a weight of 0 or the removal of a " +
 			"service's last instance, and its next write hides the harm.",
+		Limits: []string{
+			"Changes to a cluster's own metadata or to the port of its health check.",
+			"The creation of an empty ephemeral service.",
+		},
 		Unit:    "situations",
 		IsHeavy: true,
 		Members: changeMembers,
@@ -69,6 +73,11 @@ func changeMembers() (all []Trial) {
 	} {
 		// With one client in each message, the changes would take longer than the bounds allow.
 		trial := Trial{Places: []string{"all changes " + s.name}, Timed: s.scenario, UsualSizes: true}
+		trial.Target = "each change that a client can make"
+		if s.beside.ChangesNamed != "" {
+			trial.Target = fmt.Sprintf("each %s change", s.beside.ChangesNamed)
+		}
+		trial.Faults = []string{"it is made " + s.name}
 		trial.Scenario = s.scenario(Timing{Longest: LongQuiet})
 		all = append(all, trial)
 	}

@@ -11,6 +11,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/run"
 )
 
 // The messages of a survey are tried from its first step on. Its last step, a heal, marks the time by which held
@@ -38,6 +39,10 @@ func everyMessage() Family {
 			"later one, and all nodes agree again.",
 		Source: "Birrell and Nelson, Implementing Remote Procedure Calls (1984): a caller without an answer cannot " +
 			"tell whether its call has taken effect, or still will.",
+		Limits: []string{
+			"Messages that contending writes, an election and a restart do not cause.",
+			"Faults of two kinds of message at once.",
+		},
 		Unit:     "kinds of message",
 		Members:  messageSurveys,
 		Branches: atEachMessage,
@@ -159,7 +164,10 @@ func atMessage(survey Scenario, site Site, from, until time.Duration) (trials []
 		s.Plan = slices.Concat(s.Plan[:len(s.Plan)-1], steps, Plan{At(until, Heal())})
 		slices.SortStableFunc(s.Plan, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 		s.Claim = fmt.Sprintf("The cluster recovers if this message %s: %s.", what, message)
-		trials = append(trials, Trial{Places: []string{site.Call}, Site: site, Scenario: s})
+		trials = append(trials, Trial{
+			Places: []string{site.Call}, Target: messageTarget(site, kind), Faults: []string{"the message " + what},
+			Site: site, Scenario: s,
+		})
 	}
 	slow := HoldMessage(senders, site.Call, slowBy)
 	late := HoldMessage(senders, site.Call, lateBy)
@@ -173,4 +181,27 @@ func atMessage(survey Scenario, site Site, from, until time.Duration) (trials []
 	add("is slow or loses its answer", slow, lost)
 	add("arrives after its sender has given up", late)
 	return trials
+}
+
+// portUses says what Nacos's ports carry.
+var portUses = map[int]string{
+	8848: "HTTP API", 9848: "gRPC API", run.RaftPort: "Raft", run.MembersPort: "Distro and membership",
+}
+
+// messageTarget describes the messages of a kind's sender and port. The kind matches messagePattern.
+func messageTarget(site Site, kind string) string {
+	sender := "nodes"
+	if site.Node == 0 {
+		sender = "clients"
+	}
+	var direction string
+	var port int
+	if _, err := fmt.Sscanf(kind, SendCall+" %s port %d", &direction, &port); err != nil {
+		return "UDP: datagrams from " + sender
+	}
+	what := "requests"
+	if direction == "from" {
+		what = "answers"
+	}
+	return fmt.Sprintf("%s: %s from %s", cmp.Or(portUses[port], fmt.Sprint("port ", port)), what, sender)
 }

@@ -26,6 +26,11 @@ func everyPair() Family {
 			"outlasts its timers. What is older than the faults still works afterwards.",
 		Source: "Alquraan et al., An Analysis of Network-Partitioning Failures in Cloud Systems (OSDI 2018): most " +
 			"failures need few events, in a certain order and at a certain role.",
+		Limits: []string{
+			"Three or more faults at once.",
+			"Each form of a fault in each pair. The forms, such as a kill and a power cut, take turns.",
+			"Faults in a cluster that begins with more than three nodes.",
+		},
 		Unit:    "pairs and long faults",
 		Members: pairMembers,
 	}
@@ -33,7 +38,8 @@ func everyPair() Family {
 
 // faultSort is a class of faults that leave similar state behind.
 type faultSort struct {
-	name string
+	// name is part of the claims of trials, and description is for the family's page.
+	name, description string
 	// forms returns the faults of the sort, the most common one first.
 	forms func(target) []Fault
 }
@@ -41,21 +47,31 @@ type faultSort struct {
 // faultSorts returns all sorts. The earlier one of a pair is its first fault, so those that stop nodes come last.
 func faultSorts() []faultSort {
 	return []faultSort{
-		{"a clock ahead", func(t target) []Fault { return []Fault{ClockJump(t.node, time.Hour)} }},
-		{"a clock behind", func(t target) []Fault {
+		{"a clock ahead", "a clock that jumps ahead", func(t target) []Fault {
+			return []Fault{ClockJump(t.node, time.Hour)}
+		}},
+		{"a clock behind", "a clock that jumps back or stops", func(t target) []Fault {
 			return []Fault{ClockJump(t.node, -time.Hour), ClockFreeze(t.node)}
 		}},
-		{"a slow link", func(t target) []Fault { return []Fault{SlowLink(t.node, Others, 300*time.Millisecond)} }},
-		{"a cut that drops", func(t target) []Fault {
+		{"a slow link", "a slow network link", func(t target) []Fault {
+			return []Fault{SlowLink(t.node, Others, 300*time.Millisecond)}
+		}},
+		{"a cut that drops", "a partition that drops packets", func(t target) []Fault {
 			return []Fault{Isolate(t.node), t.cutFrom(t.peer), t.cutFrom(Clients), HalfOpen(Cut(t.node, t.peer))}
 		}},
-		{"a cut that rejects", func(t target) []Fault {
+		{"a cut that rejects", "a partition that rejects packets", func(t target) []Fault {
 			return []Fault{Rejecting(Isolate(t.node)), Rejecting(t.cutFrom(t.peer)), Rejecting(t.cutFrom(Clients))}
 		}},
-		{"a pause", func(t target) []Fault { return []Fault{Pause(t.node), SlowDisk(t.node, diskStall)} }},
-		{"a restart", func(t target) []Fault { return []Fault{Kill(t.node), Terminate(t.node), Crash(t.node)} }},
-		{"a rejoin", func(t target) []Fault { return []Fault{WipeDisk(t.node)} }},
-		{"a restart of a majority", func(t target) []Fault { return []Fault{Kill(t.rest...), Crash(All), Kill(All)} }},
+		{"a pause", "a pause of a process or its disk", func(t target) []Fault {
+			return []Fault{Pause(t.node), SlowDisk(t.node, diskStall)}
+		}},
+		{"a restart", "a restart of one node", func(t target) []Fault {
+			return []Fault{Kill(t.node), Terminate(t.node), Crash(t.node)}
+		}},
+		{"a rejoin", "a restart with an empty disk", func(t target) []Fault { return []Fault{WipeDisk(t.node)} }},
+		{"a restart of a majority", "a restart of most or all nodes", func(t target) []Fault {
+			return []Fault{Kill(t.rest...), Crash(All), Kill(All)}
+		}},
 	}
 }
 
@@ -197,7 +213,8 @@ func pairTrial(pair [2]faultSort, turn int) Trial {
 	if isRepeated {
 		place = pair[0].name + " twice"
 	}
-	return timedTrial(place, func(timing Timing) Scenario {
+	const aim = "the leader and a follower, with the faults in pairs"
+	return timedTrial(place, aim, pair[:], func(timing Timing) Scenario {
 		s := aroundFaults(pairRounds(pair, turn, timing.Converge), timing)
 		if isRepeated {
 			return withAllFeatures(s, timing)
@@ -214,7 +231,8 @@ func longTrial(sort faultSort, t target, form int) Trial {
 		roles = append(roles, string(role))
 	}
 	place := fmt.Sprintf("%s (%s of %s), beyond all timers", sort.name, fault.Kind, words.ListOf(roles))
-	return timedTrial(place, func(timing Timing) Scenario {
+	const aim = "the leader or followers, for longer than the system's timers"
+	return timedTrial(place, aim, []faultSort{sort}, func(timing Timing) Scenario {
 		step := sort.step(t, form, pairFrom, pairFrom+timing.Longest+2*timing.Converge)
 		s := aroundFaults([]Plan{{step}}, timing)
 		if fault.Kind.Has(run.Pauses) { // only a silent node makes its clients and peers wait
@@ -225,7 +243,7 @@ func longTrial(sort faultSort, t target, form int) Trial {
 }
 
 // timedTrial returns a trial whose scenario depends on the system's timing.
-func timedTrial(place string, build func(Timing) Scenario) Trial {
+func timedTrial(place, aim string, sorts []faultSort, build func(Timing) Scenario) Trial {
 	timed := func(timing Timing) Scenario {
 		timing.Converge = cmp.Or(timing.Converge, tightBounds.Converge)
 		s := build(timing)
@@ -233,7 +251,12 @@ func timedTrial(place string, build func(Timing) Scenario) Trial {
 		return s
 	}
 	s := timed(Timing{Longest: LongQuiet})
-	return Trial{Places: []string{place}, Scenario: s, Timed: timed, UsualSizes: needsUsualSizes(s.Plan)}
+	trial := Trial{Places: []string{place}, Target: aim, Scenario: s, Timed: timed}
+	trial.UsualSizes = needsUsualSizes(s.Plan)
+	for _, sort := range sorts {
+		trial.Faults = append(trial.Faults, sort.description)
+	}
+	return trial
 }
 
 // needsUsualSizes reports whether the smallest sizes do not suit the faults of a member. Over a slow link, a message

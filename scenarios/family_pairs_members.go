@@ -21,7 +21,8 @@ func memberTrial(sort faultSort, turn int) Trial {
 	added, replacing := Node(pairNodes+1), Node(pairNodes+2)
 	atNewest := target{added, Node(1), Side(Node(1), Node(2))}
 	place := fmt.Sprintf("%s, and a member that is added, replaced and removed", sort.name)
-	return timedTrial(place, func(timing Timing) Scenario {
+	const aim = "a cluster in which a member is added, replaced and removed"
+	return timedTrial(place, aim, []faultSort{sort}, func(timing Timing) Scenario {
 		var rounds []Plan
 		from := pairFrom
 		add := func(t target, form int, length time.Duration, changes ...Fault) {

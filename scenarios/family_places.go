@@ -36,6 +36,11 @@ func everyPlace() Family {
 			"node serves again.",
 		Source: "Pillai et al., All File Systems Are Not Created Equal (OSDI 2014); Rebello et al., Can Applications " +
 			"Recover from fsync Failures? (USENIX ATC 2020).",
+		Limits: []string{
+			"Code that a shutdown, a failover, a power cut and a rejoin do not reach, such as the handling of an " +
+				"I/O error.",
+			"Power cuts that keep some unsynced file names and lose others.",
+		},
 		Unit:     "places",
 		Members:  diskSurveys,
 		Branches: atEachPlace,
@@ -214,7 +219,16 @@ func (s Scenario) trialAt(site Site, what string, fault Fault, then ...Fault) Tr
 	s.Plan = slices.Concat(s.Plan[:before], Plan{At(at, fault)}, later)
 	s.Claim = fmt.Sprintf("The cluster recovers if, at the %s in %s, %s %s.", callOf(site), nearestCallers(site),
 		NodeName(site.Node), what)
-	return Trial{Places: []string{site.Call}, Site: site, Scenario: s}
+	return Trial{
+		Places: []string{site.Call}, Target: diskTargets[callOf(site)], Faults: []string{"the node " + what},
+		Site: site, Scenario: s,
+	}
+}
+
+// diskTargets describes the calls that change a disk.
+var diskTargets = map[string]string{
+	"create": "creating a file or folder", "write": "writing to a file", "sync": "syncing a file or folder",
+	"rename": "renaming a file", "remove": "removing a file", "truncate": "truncating a file",
 }
 
 // callOf returns the kind of a site's call, such as "sync".

@@ -14,6 +14,7 @@ import (
 	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/internal/runner/execution"
+	"muster/internal/runner/system/fit"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -81,7 +82,14 @@ func (r Runner) family(ctx context.Context, j scenarios.Job) Result {
 func (e expansion) tally(ctx context.Context, j scenarios.Job) Result {
 	var t tallier
 	t.Tally = run.Tally{Format: run.TallyFormat, Claim: e.family.Claim, Unit: e.family.Unit, Members: e.hash()}
-	t.Inapplicable = len(e.family.Members()) - len(e.members)
+	t.Limits = e.family.Limits
+	for _, member := range e.family.Members() {
+		claim := member.Scenario.Claim
+		if !slices.ContainsFunc(e.members, func(m fit.Member) bool { return m.Scenario.Claim == claim }) {
+			t.Skipped = append(t.Skipped, claim)
+		}
+	}
+	t.Inapplicable = len(t.Skipped)
 	members := t.try(ctx, e, j, e.asTrials())
 	if e.family.Branches != nil {
 		t.FailedSurveys = len(slices.DeleteFunc(slices.Clone(members), func(o outcome) bool {
@@ -154,6 +162,7 @@ func (t *tallier) count(o outcome) {
 	rank := severityOf(o.Result)
 	t.atPlaces(o.trial, func(p *run.Place) {
 		p.Made++
+		p.Faults = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Faults, o.Faults))))
 		if rank > knownFailure {
 			p.Failed++
 		}
@@ -172,7 +181,7 @@ func (t *tallier) atPlaces(of trial, change func(*run.Place)) {
 		i := slices.IndexFunc(t.Places, func(p run.Place) bool { return p.Name == name })
 		if i < 0 {
 			i = len(t.Places)
-			t.Places = append(t.Places, run.Place{Name: name, Source: of.Site.Source()})
+			t.Places = append(t.Places, run.Place{Name: name, Target: of.Target, Source: of.Site.Source()})
 		}
 		change(&t.Places[i])
 	}

@@ -43,7 +43,10 @@ func smallFamily(failing ...int) scenarios.Family {
 				if slices.Contains(failing, i) {
 					s.Expect = s.Expect.With(scenarios.Expect{verdict.Scoped: verdict.Violated})
 				}
-				trials = append(trials, scenarios.Trial{Places: []string{fmt.Sprint(i)}, Site: sites[i], Scenario: s})
+				trials = append(trials, scenarios.Trial{
+					Places: []string{fmt.Sprint(i)}, Target: "n2", Faults: []string{"a wrong clock"},
+					Site: sites[i], Scenario: s,
+				})
 			}
 			return trials
 		},
@@ -69,6 +72,10 @@ func TestAFamilyKeepsOnlyItsFirstFailures(t *testing.T) {
 	require.Equal(t, "Trial 1.", failed.Run.Claim)
 	require.Equal(t, "4 of 5 places tried, in 6 runs; stopped after several failures", failed.Tally.String())
 	require.NotEmpty(t, failed.Tally.Places[1].Source)
+	require.Equal(t, "n2", failed.Tally.Places[4].Target)
+	require.Equal(t, []string{"a wrong clock"}, failed.Tally.Places[1].Faults)
+	require.Empty(t, failed.Tally.Places[4].Faults, "nothing was done there")
+	require.Empty(t, failed.Tally.Skipped)
 	for i, failure := range failed.Tally.Failures {
 		kept, err := run.Folder(folder.Path(failure.Folder)).ReadRun()
 		require.NoError(t, err)

@@ -33,6 +33,10 @@ type Tally struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Inapplicable counts the members that the system cannot run.
 	Inapplicable int `json:"inapplicable,omitempty"`
+	// Skipped has the claims of the members that were left out for that reason.
+	Skipped []string `json:"skipped,omitempty"`
+	// Limits are sentences about what the family never tries.
+	Limits []string `json:"limits,omitempty"`
 	// FailedSurveys counts the surveys that did not pass. Places lacks what only they would have reached.
 	FailedSurveys int           `json:"failed_surveys,omitempty"`
 	Places        []Place       `json:"places"`
@@ -42,6 +46,10 @@ type Tally struct {
 // Place is something that a family tries, such as a call site.
 type Place struct {
 	Name string `json:"name"`
+	// Target names in plain words the class of places to which it belongs, and Faults what its trials have done to it.
+	// Earlier releases stored neither.
+	Target string   `json:"target,omitempty"`
+	Faults []string `json:"faults,omitempty"`
 	// Source is the file and line of a site, followed by those of its callers.
 	Source []string `json:"source,omitempty"`
 	// Trials counts its runs, and Made those that were made before the family ended.

@@ -110,7 +110,7 @@ func (s *site) answer(w http.ResponseWriter, r *http.Request, base string) {
 			sendPage(w, page, nil)
 			return
 		}
-		page, err := servedIndex(folder)
+		page, err := reports.ServedIndex(folder)
 		sendPage(w, page, err)
 	case partOfRun(files, requested) || path.Base(within) == run.PlotsFolder && strings.HasSuffix(name, ".svg"):
 		sandbox(w)
@@ -134,19 +134,6 @@ func holdsRun(files fs.FS, folder string) bool {
 // partOfRun reports whether name is a run folder or at most two levels inside one.
 func partOfRun(files fs.FS, name string) bool {
 	return holdsRun(files, name) || holdsRun(files, path.Dir(name)) || holdsRun(files, path.Dir(path.Dir(name)))
-}
-
-// servedIndex renders the index page of the readable runs below a folder.
-func servedIndex(folder string) ([]byte, error) {
-	folders, err := run.Find(folder)
-	if err != nil {
-		return nil, err
-	}
-	results, err := reports.ReadResults(folders)
-	if len(results) == 0 {
-		return nil, err
-	}
-	return reports.ServedIndex(folder, results)
 }
 
 func sendPage(w http.ResponseWriter, page []byte, err error) {
