@@ -22,7 +22,7 @@ func WriteIndex(out string, folders []run.Folder) error {
 	if err != nil {
 		return err
 	}
-	shown, err := indexOf(out, results)
+	shown, err := indexOf(out, results, false)
 	if err != nil {
 		return err
 	}
@@ -56,6 +56,9 @@ type indexPage struct {
 	Matrix    matrix
 	Notes     notes
 	Scenarios []indexScenario
+	// Unfinished are the runs that have not ended. The other fields leave them out.
+	Unfinished []runLink
+	IsRunning  bool
 }
 
 // OpensWithTables reports whether the scenarios are so few that their tables come first.
@@ -74,10 +77,15 @@ type indexCell struct {
 	Mood, Symbol, Link, Title string
 }
 
-func indexOf(out string, results []Result) (p indexPage, _ error) {
+// indexOf returns the index. isRunning is set if another command is still making runs.
+func indexOf(out string, results []Result, isRunning bool) (p indexPage, _ error) {
+	results, unfinished := splitUnfinished(results)
 	count, omitted, err := overviewOf(results, out)
 	if err != nil {
 		return p, err
+	}
+	if isRunning {
+		forgetInterruptions(&count, &omitted)
 	}
 	links := map[run.Folder]string{}
 	for _, r := range results {
@@ -108,7 +116,7 @@ func indexOf(out string, results []Result) (p indexPage, _ error) {
 	if len(results) == 1 {
 		p.Report = linkOf(results[0])
 	}
-	return p, nil
+	return p, p.addUnfinished(isRunning, out, unfinished)
 }
 
 // relative returns a slash-separated relative path between two paths, each absolute or relative.
