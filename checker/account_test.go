@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	. "muster/checker/verdict"
 	"muster/model"
 	"muster/model/run"
+	"muster/reports/opening"
 )
 
 // accounted returns the verdicts and the figures of a sketch that expects some properties to hold.
@@ -32,6 +34,35 @@ func verdictOn(t *testing.T, verdicts []Verdict, p Property) Verdict {
 	return verdicts[at]
 }
 
+// values returns the figures that comparisons use, by name.
+func (s *sketch) values() map[string]float64 { return valuesOf(Measure(s.input())) }
+
+func valuesOf(figures measure.Figures) map[string]float64 {
+	all := map[string]float64{}
+	for _, f := range figures.Values {
+		all[f.Name] = f.Value
+	}
+	return all
+}
+
+// callLapses returns the stored lapses of calls.
+func callLapses(figures measure.Figures) []*account.Lapse {
+	return slices.DeleteFunc(slices.Clone(figures.Account.Lapses), func(l *account.Lapse) bool { return !l.IsOfCalls() })
+}
+
+// window is a period in milliseconds.
+type window [2]int64
+
+// windowsAt returns the times of the sketch's stored lapses at some kind of place.
+func (s *sketch) windowsAt(place account.Place) (all []window) {
+	for _, l := range callLapses(Measure(s.input())) {
+		if l.Place == place {
+			all = append(all, window{l.From.Round(time.Millisecond).Milliseconds(), l.To.Round(time.Millisecond).Milliseconds()})
+		}
+	}
+	return all
+}
+
 // leaderCutOff has n1 cut off from 10 s to 30 s. n2 takes over, and serves from 12.1 s on.
 func leaderCutOff() *sketch {
 	return persistentSketch().leadsTerm("n1", 0.5, 2).onLinks(run.KindIsolate, 10, 30, "n1", "n2", "n3").
@@ -47,9 +78,9 @@ func TestOneFailoverHasOneTime(t *testing.T) {
 	const want = 2100.0
 	assert.Equal(t, want, verdictOn(t, verdicts, "write_outage").Objective.Measured.Value)
 	assert.Equal(t, want, *figures.Failovers[0].Write)
-	assert.Equal(t, want, figures.Operations[0].Unavailable.Longest)
-	assert.Equal(t, 2100*time.Millisecond, figures.Paths.Sides[0].Cells[0].Back.After)
-	assert.Contains(t, harmsOf(s), "Raft at n1, n2: no write succeeded for 2.1 s, and 8 failed, from 10.0 s to 12.1 s")
+	assert.Equal(t, want, valuesOf(figures)["persistent_write_unavailable_longest_ms"])
+	assert.Equal(t, 2100*time.Millisecond, figures.Paths.Sides[0].Cells[0].Recovery.Length())
+	assert.Contains(t, harmsOf(s), "Raft for the clients: no write succeeded for 2.1 s, from 10.0 s to 12.1 s")
 }
 
 func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
@@ -61,28 +92,27 @@ func TestWhatIsAnOutageOfTheCluster(t *testing.T) {
 			r.Instance = new(instance(9, "1"))
 		})
 	}
-	window := func(from, to float64) []measure.Window { return []measure.Window{{From: from, To: to}} }
 	pinned := func(s *sketch, at float64) *sketch {
 		return s.does(model.PinnedPrefix+"n2-writer-1", model.Register, "n2", at, at+0.1, model.OK,
 			func(r, _ *model.Record) { r.Instance = new(instance(8, "1")) })
 	}
 	for name, c := range map[string]struct {
 		sketch *sketch
-		want   []measure.Window
+		want   []window
 	}{
 		"one call to a dead node": {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 23, 30), nil},
 		"and then a long pause":   {hangs(killed(), "n1", 20, 23).acceptsWrites("n2", 28, 30), nil},
 		"one long call to it": {
-			hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
+			hangs(killed(), "n1", 20, 40).acceptsWrites("n2", 40, 50), []window{{20e3, 40.1e3}},
 		},
 		"one call to a running node": {
-			hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), window(20e3, 23.1e3),
+			hangs(killed(), "n2", 20, 23).acceptsWrites("n2", 23, 30), []window{{20e3, 23.1e3}},
 		},
 		"a pinned client succeeds meanwhile": {
-			pinned(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), window(20e3, 40.1e3),
+			pinned(killed().failsWrites("n3", 20, 40), 30.2).acceptsWrites("n2", 40, 50), []window{{20e3, 40.1e3}},
 		},
 	} {
-		assert.Equal(t, c.want, Measure(c.sketch.input()).Operations[0].Unavailable.Windows, name)
+		assert.Equal(t, c.want, c.sketch.windowsAt(account.AtClients), name)
 	}
 }
 
@@ -115,22 +145,22 @@ func TestEachOutageHasOneStanding(t *testing.T) {
 		},
 	} {
 		_, figures := c.sketch.accounted(t, c.judged...)
-		at := slices.IndexFunc(figures.Account.Outages, func(o account.Outage) bool {
-			return o.Node == c.node && o.Use != ""
+		at := slices.IndexFunc(figures.Account.Lapses, func(l *account.Lapse) bool {
+			return l.Viewer == c.node && l.IsOfCalls()
 		})
 		require.GreaterOrEqual(t, at, 0, name)
-		assert.Equal(t, c.want, figures.Account.Outages[at].Standing, name)
-		assert.Equal(t, c.excuse, figures.Account.Outages[at].Excuse, name)
+		assert.Equal(t, c.want, figures.Account.Lapses[at].Standing, name)
+		assert.Equal(t, c.excuse, figures.Account.Lapses[at].Tolerance, name)
 	}
 }
 
 func TestAnExcuseHasTheLengthOfItsOutage(t *testing.T) {
 	verdicts, figures := failsWithoutN1(run.KindIsolate, model.Query, 60).tolerating(StaleRoute).accounted(t, Available)
-	at := slices.IndexFunc(figures.Account.Outages, func(o account.Outage) bool {
-		return o.Standing == account.Excused && o.Node == "n2" && o.Use != ""
+	at := slices.IndexFunc(figures.Account.Lapses, func(o *account.Lapse) bool {
+		return o.Standing == account.Excused && o.Viewer == "n2"
 	})
 	require.GreaterOrEqual(t, at, 0)
-	assert.Equal(t, figures.Account.Outages[at].Length(), verdictOn(t, verdicts, Available).Excused[0].Length)
+	assert.Equal(t, figures.Account.Lapses[at].Length(), verdictOn(t, verdicts, Available).Excused[0].Length)
 }
 
 func TestNeverRecoveredNeverPasses(t *testing.T) {
@@ -140,8 +170,8 @@ func TestNeverRecoveredNeverPasses(t *testing.T) {
 				callsOften(call, "n2", 60, 99, model.Unknown)
 			s.in.Run.Details = []byte(`{"load": {}}`)
 			verdicts, figures := s.accounted(t, named...)
-			assert.True(t, slices.ContainsFunc(figures.Account.Outages, func(o account.Outage) bool {
-				return o.NeverRecovered && o.Standing == account.Violated
+			assert.True(t, slices.ContainsFunc(figures.Account.Lapses, func(o *account.Lapse) bool {
+				return o.Calls.NeverRecovered && o.Standing == account.Violated
 			}), call)
 			v := verdictOn(t, verdicts, Available)
 			assert.Equal(t, Violated, v.Outcome, call)
@@ -168,8 +198,8 @@ func TestOnlyARunThatChecksAvailableSaysNeverRecovered(t *testing.T) {
 		verdicts, figures := s.accounted(t, OneLeader)
 		fails := slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Outcome == Violated })
 		assert.Equal(t, c.isStuck, fails, name)
-		assert.Equal(t, c.isStuck, figures.Operations[0].Unavailable.NeverRecovered, name)
-		assert.Equal(t, !c.isStuck, figures.Account.Unjudged != nil, name)
+		assert.Equal(t, c.isStuck, IsNever(valuesOf(figures)["persistent_write_unavailable_total_ms"]), name)
+		assert.Equal(t, !c.isStuck, figures.Account.Unjudged != "", name)
 	}
 }
 
@@ -181,8 +211,8 @@ func TestCallsBehindABalancer(t *testing.T) {
 	assert.NotEqual(t, Violated, verdictOn(t, verdicts, Available).Outcome, "they may have gone to the dead node")
 
 	_, figures := served().failsWrites("", 60, 80).acceptsWrites("", 80, 99).accounted(t, Available)
-	require.NotNil(t, figures.Account.Unjudged)
-	assert.Equal(t, account.NotJudged, figures.Account.Outages[0].Standing)
+	require.NotEmpty(t, figures.Account.Unjudged)
+	assert.Equal(t, account.NotJudged, callLapses(figures)[0].Standing)
 }
 
 func TestPollsHideNoOutageOfTheClientsReads(t *testing.T) {
@@ -285,18 +315,21 @@ func TestAnInstanceStopsBeingMissingWithItsDeregistration(t *testing.T) {
 	s := ephemeralSketch(100).registers("e1", subject, 1, 1.1).deregisters("e1", subject, 31, 31.1).
 		observes("n1", 2, 20, subject).observes("n1", 20, 31).observes("n1", 35, 100)
 	figures := Measure(s.input())
-	assert.InDelta(t, 11, figures.Harm.Missing, 0.1)
-	assert.InDelta(t, 11_000, figures.Missing[0].Longest, 100)
+	assert.InDelta(t, 11, valuesOf(figures)["missing_instance_seconds"], 0.1)
+	assert.InDelta(t, 11, figures.Account.Harms[0].Length.Seconds(), 0.1)
 }
 
-func TestWhatHappenedWhileOnlyClocksWereWrong(t *testing.T) {
-	skewed := func() *sketch {
-		return persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindClockFreeze, 10, 90).acceptsWrites("n2", 1, 40).
-			leadsTerm("n2", 42, 3).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99)
+func TestWhichHarmsOverlapWrongClocks(t *testing.T) {
+	clocks := func(s *sketch) string {
+		in := s.input()
+		figures := Measure(in)
+		return fmt.Sprint(opening.Of(in.Run, figures.Paths, figures.Account, 0).Clocks)
 	}
-	_, alone := skewed().accounted(t, Available)
-	assert.Equal(t, []account.ClockEffect{{Path: account.Raft, Troubled: 4, Elections: 1}}, alone.Account.Clocks.Paths)
-	_, beside := skewed().fault(run.KindKill, 40, 50).accounted(t, Available)
-	assert.Equal(t, []account.ClockEffect{{Path: account.Raft}}, beside.Account.Clocks.Paths)
-	assert.Nil(t, Measure(leaderCutOff().input()).Account.Clocks)
+	failsAt40 := func() *sketch {
+		return persistentSketch().acceptsWrites("n2", 1, 40).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99)
+	}
+	assert.Regexp(t, `1 event overlaps .* Raft at n2: 4 writes failed over 2.1 s, from 40.0 s`,
+		clocks(failsAt40().fault(run.KindClockFreeze, 10, 90)))
+	assert.Contains(t, clocks(failsAt40().fault(run.KindClockFreeze, 10, 30)), "no call failed")
+	assert.Equal(t, "[]", clocks(failsAt40()))
 }

@@ -24,7 +24,7 @@ func allocatedByJudging(t *testing.T, lasts float64, cuts int) float64 {
 		s.fault(run.KindIsolate, from, from+gap/2).registers("c1", a, from+gap/8, from+gap/4)
 	}
 	allocated, judged := allocatedBy(t, s)
-	require.Len(t, judged.Figures.Cuts, cuts)
+	require.Equal(t, cuts, judged.Figures.Paths.Periods)
 	return allocated
 }
 

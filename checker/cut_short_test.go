@@ -15,6 +15,6 @@ func TestACanceledCallHasFailedOnlyIfItWasSlow(t *testing.T) {
 			invoked.Read = model.ReadLinearizable
 			completed.Canceled = true
 		})
-		require.Equal(t, want, Measure(s.input()).Operations[0].Failed, took)
+		require.Equal(t, float64(want), s.values()["linearizable_read_refused_count"], took)
 	}
 }

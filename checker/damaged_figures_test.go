@@ -125,7 +125,8 @@ func TestFiguresMeasureAKnownDamage(t *testing.T) {
 				if earlier.phase == model.OK { // a persistent write without an answer may take effect at any time
 					i := after(earlier.name, false, replaces)
 					i.pass(damage, nil)
-					require.InDelta(t, damage, i.requireFigure(t, "change_delay", damage).Harm.Stale, 0.02)
+					require.InDelta(t, damage,
+						valuesOf(i.requireFigure(t, "change_delay", damage))["stale_instance_seconds"], 0.02)
 					require.Equal(t, Violated, i.judged(t, Durable).Outcome)
 				}
 			})
@@ -147,7 +148,7 @@ func requireLateWrite(t *testing.T, i *idealInstance, write string, seconds floa
 	i.pass(seconds, old)
 	figures := i.requireFigure(t, "change_delay", seconds)
 	if i.ephemeral {
-		require.InDelta(t, 1000*seconds, figures.Harm.PushDelay.Max, 120, write)
+		require.InDelta(t, 1000*seconds, valuesOf(figures)["push_delay_max_ms"], 120, write)
 	}
 	if i.ephemeral && write == "deregister" {
 		i.requireFigure(t, "dead_listed", seconds)

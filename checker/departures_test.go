@@ -221,13 +221,9 @@ func TestFiguresCountASubscriberOnlyWhileItIsThere(t *testing.T) {
 		{"just before the end", script().event("s1", model.ClientSilent, 198), 93, 98, "to 198.0 s ("},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			harm := Measure(c.sketch.input()).Harm
-			require.InDelta(t, c.missing, harm.Missing, 0.7)
-			waits := 0.0
-			if harm.PushDelay != nil {
-				waits = harm.PushDelay.Max / 1000
-			}
-			require.InDelta(t, c.waits, waits, 0.2)
+			values := c.sketch.values()
+			require.InDelta(t, c.missing, values["missing_instance_seconds"], 0.7)
+			require.InDelta(t, c.waits, values["push_delay_max_ms"]/1000, 0.2)
 			if table := tableOf(c.sketch); c.says == "" {
 				require.NotContains(t, table, "subscriber")
 			} else {

@@ -48,9 +48,9 @@ func TestConverged(t *testing.T) {
 		{"apart during the fault, identical in the end", ephemeralSketch(100).fault("isolate", 10, 40).
 			observes("n1", 0, 100, a).observes("n2", 0, 100, a).observes("n3", 0, 10, a).
 			observes("n3", 10, 30).observes("n3", 30, 40, a).observes("n3", 40, 46).observes("n3", 46, 100, a),
-			Holds, "1 instance listed identically by 3 nodes, starting 5.500 s after the last fault"},
+			Holds, "1 instance listed identically by 3 nodes"},
 		{"identical at once", ephemeralSketch(100).fault("isolate", 10, 40).allObserve(0, 100, a),
-			Holds, "0.000 s after"},
+			Holds, "listed identically"},
 		{"without a fault", ephemeralSketch(50).allObserve(0, 50, a, b),
 			Holds, "2 instances listed identically by 3 nodes"},
 		{"a node never gets over it", ephemeralSketch(100).fault("isolate", 10, 40).

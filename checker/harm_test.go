@@ -88,11 +88,11 @@ func TestWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			"Distro at n3: 30 look-ups failed over 29 s, from 30.0 s to the end (not allowed).",
+			"Distro at n3: 30 lists failed over 29 s, from 30.0 s to the end (not allowed).",
 		},
 		"a member that never answers": {
 			silent("n2").hasSpare(),
-			"Distro at n2: 58 look-ups failed over 57 s, from 2.0 s to the end (not allowed).",
+			"Distro at n2: 58 lists failed over 57 s, from 2.0 s to the end (not allowed).",
 		},
 		"clients that were paused": {
 			paused,
@@ -133,30 +133,26 @@ func TestWhatClientsSuffered(t *testing.T) {
 		"an outage that only polls show": {
 			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
-			"Distro at n2: 20 look-ups failed over 9.5 s, from 20.0 s to 29.5 s",
+			"Distro at n2: 20 lists failed over 10 s, from 20.0 s to 30.0 s",
 		},
 		"an outage of all nodes": {
 			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
-			"Distro at n1, n2: no look-up succeeded for 10 s, and 20 failed, from 20.0 s to 30.0 s",
+			"Distro at n1, n2: 20 lists failed over 10 s, from 20.0 s to 30.0 s",
 		},
 		"hardly any calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60),
-			"Distro at n2: 2 look-ups failed over 1.0 s, from 20.0 s to 21.0 s",
+			"Distro at n2: 2 lists failed over 2.0 s, from 20.0 s to 22.0 s",
 		},
 		"a burst of failures, and then no calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 20.1, 0.01).observes("n2", 24, 60),
-			"Distro at n2: 10 look-ups failed over 0.1 s, from 20.0 s to 20.1 s",
+			"Distro at n2: 10 lists failed over 0.1 s, from 20.0 s to 20.1 s",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, strings.ReplaceAll(harmsOf(c.sketch), " (not checked).", ""))
 		})
 	}
-	figures := Measure(paused.input())
-	require.Empty(t, figures.Silent, "nobody called while the clients were paused")
-	for _, kind := range figures.Operations {
-		require.Zero(t, kind.Unavailable.Total, kind.Kind)
-	}
+	require.Empty(t, callLapses(Measure(paused.input())), "nobody called while the clients were paused")
 }
 
 func TestACellHidesNoOtherTimeOfItsFlaw(t *testing.T) {
@@ -169,6 +165,6 @@ func TestACellHidesNoOtherTimeOfItsFlaw(t *testing.T) {
 
 func TestFailuresThatNothingPromisesAreCounted(t *testing.T) {
 	s := oneLinkCut(persistentSketch()).leadsTerm("n1", 0.5, 2).failsWrites("n2", 50, 60).acceptsWrites("n2", 60, 61)
-	require.Equal(t, "Raft at n2: 20 writes failed over 9.6 s, from 50.0 s to 59.6 s (not checked).",
+	require.Equal(t, "Raft for the clients: no write succeeded for 10 s, from 50.0 s to 60.1 s (not checked).",
 		harmsOf(s, Available))
 }

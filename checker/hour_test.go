@@ -178,7 +178,7 @@ func BenchmarkJudgeHour(b *testing.B) {
 		for _, verdict := range judge(context.Background(), taken, expected, nil) {
 			require.Equal(b, Holds, verdict.Outcome, verdict)
 		}
-		require.NotEmpty(b, measure.Measure(taken, nil).Expiries)
+		require.NotEmpty(b, measure.Measure(taken, nil).Values)
 	}
 	b.ReportMetric(float64(len(in.History.Operations())), "operations")
 }

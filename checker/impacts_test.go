@@ -38,7 +38,7 @@ func (s *sketch) impacts() map[Property]string {
 
 func TestImpacts(t *testing.T) {
 	a, b := instance(1, "1"), instance(2, "1")
-	// e2 sends its last heartbeat at 17 s.
+	// e2 sends its last heartbeat at 17 s, and dies at 20 s.
 	dies := func() *sketch {
 		return ephemeralSketch(100).registers("e1", a, 1, 1.1).registers("e2", b, 1, 1.1).
 			heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 17).event("e2", model.ClientSilent, 20)
@@ -86,9 +86,9 @@ func TestImpacts(t *testing.T) {
 		sketch *sketch
 		want   map[Property]string
 	}{
-		"a timely expiry counts from the last heartbeat": {
+		"a timely expiry counts from the death": {
 			dies().allObserve(2, 33, a, b).allObserve(33, 48, a, sick(b)).allObserve(48, 100, a),
-			map[Property]string{"dead_listed": "31.0 s", "dead_healthy": "16.0 s", "live_missing": "0 s"},
+			map[Property]string{"dead_listed": "28.0 s", "dead_healthy": "13.0 s", "live_missing": "0 s"},
 		},
 		"an instance whose heartbeats are skipped is dead": {
 			skipping(18), map[Property]string{"dead_listed": "31.0 s", "live_missing": "0 s", "live_unhealthy": "0 s"},
@@ -106,10 +106,10 @@ func TestImpacts(t *testing.T) {
 		"a connection is alive until its client dies": {
 			connected.allObserve(2, 48, a, b).allObserve(48, 100, a), map[Property]string{"dead_listed": "28.0 s"},
 		},
-		"a refused heartbeat is a sign of life": {
+		"a refused heartbeat has failed": {
 			dies().writes("e2", model.Heartbeat, b, 19, 19.1, model.Fail).
 				allObserve(2, 48, a, b).allObserve(48, 100, a),
-			map[Property]string{"dead_listed": "29.0 s", "failed_heartbeats": "1", "failed_calls": "1"},
+			map[Property]string{"dead_listed": "28.0 s", "failed_heartbeats": "1", "failed_calls": "1"},
 		},
 		"clients count at the node of their last heartbeat": {
 			both().heartbeats("e1", a, 2, 99).heartbeats("e2", b, 2, 99), map[Property]string{"clients_at_node": "2"},
@@ -130,15 +130,15 @@ func TestImpacts(t *testing.T) {
 		},
 		"a subscriber keeps a dead instance": {
 			dies().allObserve(2, 48, a, b).allObserve(48, 100, a).receives("s1", 2, a, b),
-			map[Property]string{"dead_listed": "at least 83.0 s"},
+			map[Property]string{"dead_listed": "at least 80.0 s"},
 		},
 		"a dead instance returns": {
 			dies().allObserve(2, 48, a, b).allObserve(48, 70, a).allObserve(70, 72, a, b).allObserve(72, 100, a),
-			map[Property]string{"dead_listed": "55.0 s"},
+			map[Property]string{"dead_listed": "52.0 s"},
 		},
 		"a fault excuses nothing": {
 			dies().fault(run.KindIsolate, 10, 90).observes("n1", 2, 90, a, b).observes("n1", 90, 100, a),
-			map[Property]string{"dead_listed": "73.0 s"},
+			map[Property]string{"dead_listed": "70.0 s"},
 		},
 		"a deregistration counts from its acknowledgement": {
 			both().deregisters("e2", b, 19, 19.1).allObserve(2, 22, a, b).allObserve(22, 100, a),
@@ -272,9 +272,10 @@ func TestImpactsOfScriptedRegistries(t *testing.T) {
 		between := func(from, to float64) float64 { return float64(int((from+r.Float64()*(to-from))*100)) / 100 }
 		live, dead := instance(1, "1"), instance(2, "1")
 		lastHeartbeat := 2 + 5*float64(1+r.IntN(8))
+		died := lastHeartbeat + between(0.1, 4.9)
 		s := ephemeralSketch(end).registers("e1", live, 1, 1.1).registers("e2", dead, 1, 1.1).
 			heartbeats("e1", live, 2, end-1).heartbeats("e2", dead, 2, lastHeartbeat).
-			event("e2", model.ClientSilent, lastHeartbeat+between(0.1, 4.9))
+			event("e2", model.ClientSilent, died)
 		want := map[string]float64{}
 		for _, holder := range []string{"n1", "n2", "n3", "s1", "s2"} {
 			removed, lost := lastHeartbeat+between(6, 120), between(10, 100)
@@ -297,7 +298,7 @@ func TestImpactsOfScriptedRegistries(t *testing.T) {
 					s.observes(holder, t, t+poll, listAt(t)...)
 				}
 			}
-			lengths := map[string]float64{"dead_listed": removed - lastHeartbeat, "live_missing": found - lost}
+			lengths := map[string]float64{"dead_listed": removed - died, "live_missing": found - lost}
 			for name, length := range lengths {
 				want[name+holder[:1]] = max(want[name+holder[:1]], 1000*length)
 			}
@@ -328,12 +329,12 @@ func TestObjectives(t *testing.T) {
 		want   Outcome
 		says   string
 	}{
-		"met":            {listedUntil(48), 60, Holds, "dead_listed: met (31.0 s, for a limit of 60 s: n1 listed"},
-		"met exactly":    {listedUntil(48), 31.01, Holds, "for a limit of 31.01 s"},
-		"missed":         {listedUntil(48), 30, Violated, "dead_listed: missed (31.0 s, for a limit of 30 s"},
-		"barely missed":  {listedUntil(48), 31, Violated, "31.01 s, for a limit of 31 s"},
-		"growing beyond": {listedUntil(100), 60, Violated, "at least 82.5 s"},
-		"growing within": {listedUntil(100), 90, Undecided, "from 17.0 s until the end; to decide it, raise lasts"},
+		"met":            {listedUntil(48), 60, Holds, "dead_listed: met (28.0 s, for a limit of 60 s: n1 listed"},
+		"met exactly":    {listedUntil(48), 28.01, Holds, "for a limit of 28.01 s"},
+		"missed":         {listedUntil(48), 27, Violated, "dead_listed: missed (28.0 s, for a limit of 27 s"},
+		"barely missed":  {listedUntil(48), 28, Violated, "28.01 s, for a limit of 28 s"},
+		"growing beyond": {listedUntil(100), 60, Violated, "at least 79.5 s"},
+		"growing within": {listedUntil(100), 90, Undecided, "from 20.0 s until the end; to decide it, raise lasts"},
 		"interrupted":    {interrupted, 60, Undecided, "the run was interrupted"},
 		"nobody died": {
 			ephemeralSketch(100).registers("e1", a, 1, 1.1).allObserve(2, 100, a), 60, Undecided, "load.silences",
@@ -353,14 +354,6 @@ func TestObjectives(t *testing.T) {
 			require.Contains(t, verdicts[0].String(), c.says)
 		})
 	}
-}
-
-func TestWrongListsRecordWhenTheyBegan(t *testing.T) {
-	a := instance(1, "1")
-	wrong := Measure(ephemeralSketch(100).registers("e1", a, 1, 1.1).heartbeats("e1", a, 2, 17).
-		event("e1", model.ClientSilent, 20).observes("n1", 2, 80, a).observes("n1", 80, 100).input()).WrongLists
-	require.Len(t, wrong, 1)
-	require.Equal(t, []float64{17_000, 58_010, 80_010}, []float64{wrong[0].Since, wrong[0].From, wrong[0].To})
 }
 
 func TestAViolationHidesNoMissingInstance(t *testing.T) {

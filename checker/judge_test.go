@@ -209,7 +209,7 @@ func TestFoldersThatCannotBeRead(t *testing.T) {
 	_, err = ReadVerdicts(future)
 	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 1")
 	_, err = ReadFigures(future)
-	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 4")
+	require.ErrorContains(t, err, "format 99; this build reads formats 1 to 5")
 
 	cut := persistentSketch().registers("c1", instance(1, "1"), 1, 2)
 	cut.in.Run.HistoryRecords = 3

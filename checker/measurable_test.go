@@ -73,7 +73,7 @@ func TestAnObjectiveThatCannotBeMissedIsNotMet(t *testing.T) {
 		},
 		"nobody dies": {calm(plain), measure.Objectives{DeadHealthy: &second},
 			"undecided (no client of a listed instance"},
-		"nobody looks up": {calm(plain), measure.Objectives{EmptyLists: new(0)}, "undecided (no client looked up"},
+		"nobody looks up": {calm(plain), measure.Objectives{EmptyLists: new(0)}, "undecided (no client listed"},
 		"nobody reads":    {calm(plain), measure.Objectives{ReadOutage: &second}, "undecided (clients sent no read"},
 	} {
 		c.sketch.in.Objectives = c.objectives

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/checker/measure"
+	"muster/checker/account"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/opening"
@@ -26,7 +26,10 @@ func tableOf(s *sketch) string {
 		}
 		text += "\n"
 	}
-	return text + strings.Join(table.Also, "\n")
+	for _, sentence := range table.Also {
+		text += sentence.Text + "\n"
+	}
+	return text
 }
 
 // callsOften sends a call to a node twice a second. Each takes 0.1 s.
@@ -77,27 +80,27 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 	}{
 		"a failover": {failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 31, 40), "" +
 			"n2, n3 (majority) | n1 (cut off) | from 30.0 s on\n" +
-			"Raft (CP) | n2 elected in 1.5 s | no leader | n2 stayed leader\n" +
+			"Raft (CP) | n2 elected after 1.5 s | no leader | n2 stayed leader\n" +
 			"writes | back after 2.1 s | 0 of 40 succeeded | back after 1.1 s\n"},
 		"no failover":    {cut().failsWrites("n2", 12, 90), "| 0 of 40 succeeded | never recovered at n2"},
 		"nobody returns": {failedOver(), "| last call to n1 failed"},
 		"a late first try": {
-			failedOver().acceptsWrites("n1", 50, 51), "| all 122 succeeded (n1 first tried after 20 s)",
+			failedOver().acceptsWrites("n1", 50, 51), "| back within 20 s",
 		},
 		"two late first tries overlap": {
 			failedOver().acceptsWrites("n1", 50, 51).
 				does("p9", model.Register, "n1", 49.9, 50.3, model.OK, func(r, _ *model.Record) {
 					r.Instance = new(instance(9, "1"))
 				}),
-			"| all 123 succeeded (n1 first tried after 20 s)",
+			"| back within 20 s",
 		},
 		"a late second try": {
 			failedOver().failsWrites("n1", 30, 31).acceptsWrites("n1", 50, 51),
-			"| 2 of 124 failed, over 0.6 s; n1 served by 20 s",
+			"| back within 20 s",
 		},
 		"a relapse is no recovery": {
 			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22),
-			"writes | stopped for 2.1 s (only n2 tried); 6/44 failed, over 11 s",
+			"writes | 6 of 44 failed, over 11 s",
 		},
 		"all faults in force": {
 			failedOver().fault(run.KindClockFreeze, 20, 0), "from 10.0 s to 30.0 s. From 20.0 s until the end",
@@ -110,7 +113,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"the worst period":   {twoKills(), "the worst of 2 periods with faults, from 10.0 s to 20.0 s."},
 		"the other faults":   {twoKills(), "n3 was killed at 40.0 s"},
 		"a good end after the worst period": {
-			twoKills().acceptsWrites("n3", 51, 60), "After the last fault, all members served again.",
+			twoKills().acceptsWrites("n3", 51, 60), "| in the end, from 50.0 s\n",
 		},
 		"a short pause before the first try": {failedOver().acceptsWrites("n1", 33, 34), "| back within 3.1 s"},
 		"an unknown instance is no failure": {
@@ -140,7 +143,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 		"an outage lasts to the end of its column": {
 			persistentSketch().fault(run.KindSlowDisk, 10, 30).acceptsWrites("n1", 10, 15).failsWrites("n1", 15, 25),
-			"stopped for 9.6 s, until the last try",
+			"stopped for at least 9.6 s",
 		},
 		"a bad end after the worst period": {
 			twoKills().failsWrites("n3", 90, 97), "back after 9.1 s | no calls | never recovered at n3",
@@ -149,7 +152,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		"a node whose last calls succeeded has recovered": {
 			failedOver().callsOften(model.Update, "n1", 50, 60, model.Unknown).acceptsWrites("n1", 70, 72).
 				failsWrites("n3", 50, 90),
-			"| never recovered at n3; back after 30 s at n1",
+			"| never recovered at n3\n",
 		},
 		"only updates never recover": {
 			failsUpdates(failedOver().acceptsWrites("n1", 30, 90)), "metadata updates never recovered at n1",
@@ -163,18 +166,24 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			persistentSketch().fault(run.KindKill, 10, 20).fault(run.KindKill, 40, 50).on("n3").
 				failsWrites("n2", 10, 19).acceptsWrites("n2", 19, 40).failsWrites("n2", 40, 43).
 				acceptsWrites("n2", 43, 97).acceptsWrites("n1", 20, 40).acceptsWrites("n3", 51, 60),
-			"Raft at n2: 6 writes failed over 2.6 s, from 40.0 s to 42.6 s",
+			"Raft for the clients: no write succeeded for 3.1 s, from 40.0 s to 43.1 s",
+		},
+		"a period ends with any fault, and the last column follows the last one": {
+			persistentSketch().onLinks(run.KindSlowLink, 10, 35, "n1", "n2", "n3").fault(run.KindPause, 11, 12).on("n3").
+				failsWrites("n1", 10, 35).acceptsWrites("n1", 35, 60),
+			"3 periods with faults, from 12.0 s to 35.0 s.\nall nodes | from 35.0 s on\n",
+		},
+		"an election counts from the fault": {
+			persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindSlowDisk, 20, 30).becomes(21, "n1", "follower").
+				leadsTerm("n2", 21.1, 3).acceptsWrites("n2", 1, 60),
+			"n2 elected after 1.1 s",
 		},
 		"a cut outlasts another fault": {
 			failedOver().fault(run.KindPause, 12, 13).on("n3"), "from 13.0 s to 30.0 s.",
 		},
-		"one of two nodes is not tried": {
-			persistentSketch().fault(run.KindKill, 10, 20).on("n1", "n2").acceptsWrites("n1", 20, 30),
-			"back after 0.1 s; not tried at n2",
-		},
-		"retries and then no calls are no outage": {
+		"nobody calls after the failures": {
 			ephemeralSketch(60).acceptsWrites("n1", 9, 10).failsWrites("n1", 10, 16).acceptsWrites("n1", 30, 31),
-			"writes | 12 of 16 failed, over 5.6 s",
+			"writes | stopped for at least 5.6 s",
 		},
 		"a balancer hides the node": {
 			persistentSketch().fault(run.KindKill, 10, 20).failsWrites("", 10, 13).acceptsWrites("", 13, 30),
@@ -185,8 +194,9 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 	}
 }
 
-func TestAnOutageEndsWithTheNextSuccess(t *testing.T) {
+func TestAnOutageEndsWithItsLastFailureIfNobodyCalls(t *testing.T) {
 	s := persistentSketch().allObserve(1, 99).failsWrites("n1", 15, 68).acceptsWrites("n1", 72, 80)
-	assert.Equal(t, []measure.Window{{From: 15_000, To: 72_100}}, Measure(s.input()).Operations[0].Unavailable.Windows)
-	assert.Contains(t, tableOf(s), "stopped for 57 s (only n1 tried)")
+	assert.Equal(t, []window{{15_000, 67_600}}, s.windowsAt(account.AtClients))
+	assert.Contains(t, tableOf(s), "stopped for at least 53 s")
+	assert.Equal(t, "52.6 s to 57.1 s", s.impacts()["write_outage"])
 }

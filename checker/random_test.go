@@ -30,7 +30,7 @@ func FuzzJudge(f *testing.F) {
 			require.NotContains(t, verdict.Reason, "the checker itself failed")
 			require.NotEmpty(t, verdict.Reason)
 		}
-		Measure(in).Values()
+		Measure(in)
 	})
 }
 

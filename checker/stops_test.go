@@ -65,7 +65,7 @@ func TestAPathThatStopsForGoodNeverPasses(t *testing.T) {
 		v := verdictOn(t, verdicts, Available)
 		assert.Equal(t, c.want, v.Outcome, "%s: %s", name, v)
 		assert.False(t, v.AsExpected(), name)
-		for _, o := range figures.Account.Outages {
+		for _, o := range callLapses(figures) {
 			assert.NotContains(t, []account.Standing{account.ByDesign, account.WithinBound}, o.Standing, name)
 		}
 	}
@@ -80,8 +80,8 @@ func TestAnOutageWithoutAMajorityIsByDesign(t *testing.T) {
 	} {
 		verdicts, figures := s.accounted(t, OneLeader)
 		assert.False(t, slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Property == Available }), name)
-		assert.NotEmpty(t, figures.Account.Outages, name)
-		for _, o := range figures.Account.Outages {
+		assert.NotEmpty(t, callLapses(figures), name)
+		for _, o := range callLapses(figures) {
 			assert.Equal(t, account.ByDesign, o.Standing, name)
 		}
 	}

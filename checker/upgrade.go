@@ -3,6 +3,7 @@ package checker
 import (
 	"context"
 	"path"
+	"slices"
 
 	"muster/checker/measure"
 	"muster/model/run"
@@ -28,7 +29,7 @@ var redefined = map[int][]string{
 	// Each figure followed the calls or the lists by its own rules, and an instance was dead from its last heartbeat.
 	5: {
 		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms", "*_refused_count", "convergence_ms",
-		"push_delay_*", "*_instance_seconds", "expiry_*",
+		"push_delay_*", "*_instance_seconds", "expiry_*", "request_*",
 	},
 }
 
@@ -52,11 +53,29 @@ func IsOutdated(folder run.Folder) bool {
 	return err == nil && figures.Format < measure.FiguresFormat
 }
 
+// lastingValues returns those figures of an outdated figures.json whose meaning no format has changed.
+func lastingValues(folder run.Folder) (values []measure.Figure) {
+	var stored struct {
+		Failovers     []measure.Failover `json:"failovers"`
+		FirstElection float64            `json:"first_election_ms"`
+	}
+	_ = folder.ReadJSON(run.FiguresFile, &stored) // it has just been read
+	elected := 0.0
+	for _, failover := range stored.Failovers {
+		elected = max(elected, failover.Elected)
+	}
+	return slices.DeleteFunc([]measure.Figure{
+		{Name: "election_ms", Value: elected, Unit: "ms", LowerIsBetter: true},
+		{Name: "first_election_ms", Value: stored.FirstElection, Unit: "ms", LowerIsBetter: true},
+	}, func(f measure.Figure) bool { return f.Value == 0 })
+}
+
 // upgraded returns what this build derives from a run, in place of an outdated j. It writes nothing.
 func (j Judged) upgraded(folder run.Folder) Judged {
 	in, expected, err := ReadInput(folder)
 	if err != nil { // the page says what the folder lacks
-		j.Figures.Paths = nil // the table has changed its fields
+		j.Figures.Paths, j.Figures.Account = nil, nil // they have changed their fields
+		j.Figures.Values = lastingValues(folder)
 		return j
 	}
 	indexed := in.indexed()

@@ -10,8 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker"
-	"muster/checker/measure"
 	"muster/checker/regression"
 	"muster/checker/verdict"
 	"muster/model/run"
@@ -548,9 +546,8 @@ func TestFiguresThatABaselineMeasuredDifferentlyAreNamedAndNotCompared(t *testin
 func TestAnOlderRunWithoutItsHistoryKeepsRedefinedFiguresOutOfABaseline(t *testing.T) {
 	folder := asExpected(1).write(t, run.Folder(t.TempDir()))
 	require.NoError(t, os.Remove(folder.Path(run.HistoryFile)))
-	require.NoError(t, checker.WriteFigures(folder, measure.Figures{
-		Format: 1, FirstElection: new(1500.0), Convergence: new(700.0),
-	}))
+	require.NoError(t, folder.WriteFile(run.FiguresFile,
+		[]byte(`{"format": 1, "first_election_ms": 1500, "convergence_ms": 700}`)))
 	require.NoError(t, WriteBaseline(folder.Path("baseline.json"), []run.Folder{folder}))
 	set, err := ReadBaseline(folder.Path("baseline.json"))
 	require.NoError(t, err)

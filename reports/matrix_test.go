@@ -31,7 +31,7 @@ func TestMatrixPutsFailuresFirst(t *testing.T) {
 	add("b", verdict.Kept, holds, holds, undecided)
 	add("c", verdict.Expiry, holds, holds, undecided, holds, holds, holds, violated, violated)
 
-	index, err := indexOf(".", results)
+	index, err := indexOf(".", results, false)
 	require.NoError(t, err)
 	for _, m := range []matrix{index.Matrix, sweep.page("", func(run.Run) run.Folder { return "" }).Matrix} {
 		require.Equal(t, "[{expiry bad} {kept unsure} {linearizable quiet} {durable quiet}]", fmt.Sprint(m.Columns))

@@ -1,8 +1,6 @@
 package reports
 
 import (
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 
@@ -34,7 +32,7 @@ func TestOnlyNotesThatChangeADecisionAreInSight(t *testing.T) {
 		require.NoError(t, Table(&many, results, false))
 		require.NoError(t, Details(&verbose, results))
 		require.NoError(t, WriteMarkdown(&summary, results, "out", ""))
-		index, err := indexOf("out", results)
+		index, err := indexOf("out", results, false)
 		require.NoError(t, err)
 		html, err := page("index.html", index)
 		require.NoError(t, err)
@@ -65,10 +63,6 @@ func TestAReviewBeginsWithItsAnswerAndGivesOneViolationForEachScenario(t *testin
 		screen.String())
 	require.NoError(t, WriteMarkdown(&summary, results, "out", ""))
 	assert.Regexp(t, "^## muster: 1 of 2 runs not as expected\n\n### Review of 2 ", summary.String())
-}
-
-func TestEveryToleranceHasPlainWords(t *testing.T) {
-	assert.ElementsMatch(t, verdict.Tolerances(), slices.Collect(maps.Keys(tolerated)))
 }
 
 func TestAPageHasItsNotesInOneList(t *testing.T) {

@@ -185,10 +185,11 @@ func experienced(o *model.Operation) plots.Outcome {
 	return outcome
 }
 
-// wrongLists returns some of the lapses of lists. An instance that expires on time is none.
+// wrongLists returns some of the lapses of lists. It leaves out those that kept their bound.
 func (s *shownRun) wrongLists(selects func(*account.Lapse) bool) []*account.Lapse {
 	return slices.DeleteFunc(slices.Clone(s.lapses()), func(l *account.Lapse) bool {
-		return !slices.Contains(account.Flaws, l.Kind) || l.IsExpiry() || !selects(l)
+		isHarm := slices.Contains(account.Flaws, l.Kind) && (l.Listing.IsLate || l.IsRejected())
+		return !isHarm || !selects(l)
 	})
 }
 

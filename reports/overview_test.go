@@ -49,11 +49,7 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 					}
 				}
 			}
-			if cell.Use == account.Lists { // the picture also has the polls
-				require.Equal(t, cell.WasTried(), drawn > 0, "%s at %v", cell.Title(), side.Nodes)
-			} else {
-				require.Equal(t, cell.Calls(), drawn, "%s at %v", cell.Title(), side.Nodes)
-			}
+			require.Equal(t, cell.Calls(), drawn, "%s at %v", cell.Title(), side.Nodes)
 		}
 	}
 	require.Len(t, o.Clocks, 3)
@@ -62,7 +58,7 @@ func TestOverviewAgreesWithTheFigures(t *testing.T) {
 	unjudged := s.Result
 	unjudged.Figures = measure.Figures{}
 	require.Equal(t, s.table(maxHarms), unjudged.withFigures().table(maxHarms), "a run without figures is measured")
-	require.Equal(t, s.Figures.WrongLists, unjudged.withFigures().Figures.WrongLists)
+	require.Equal(t, s.Figures.Account.Lapses, unjudged.withFigures().Figures.Account.Lapses)
 }
 
 func TestAViolationBelongsToThePathOfItsEvidence(t *testing.T) {
@@ -110,18 +106,18 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 	s.Verdicts = []verdict.Verdict{{Outcome: verdict.Violated, Evidence: []verdict.Evidence{{T: 1, Node: "n30"}}}}
 	s.plan.Injections = []run.Injection{{At: time.Second, Kind: run.KindCrash, Machines: []string{"n12"}}}
 	s.Figures.Paths = &account.Table{}
-	s.Figures.Paths.Episodes = []account.Episode{
-		{From: time.Second, To: 3 * time.Second, Holder: "n20", Flaw: "missing", Instances: 2},
-		{From: 2 * time.Second, To: 4 * time.Second, Holder: "n20", Flaw: "dead", Instances: 1},
-		{From: 2 * time.Second, To: 4 * time.Second, Holder: "s1", Subscriber: true, Flaw: "dead", Instances: 1},
-	}
+	s.Figures.Account = &account.Account{Lapses: []*account.Lapse{
+		{From: time.Second, To: 3 * time.Second, Viewer: "n20", Kind: account.Missing},
+		{From: 2 * time.Second, To: 4 * time.Second, Viewer: "n20", Kind: account.Stale},
+		{From: 2 * time.Second, To: 4 * time.Second, Viewer: "s1", Place: account.AtSubscriber, Kind: account.Stale},
+	}}
 	o := s.overview(false)
 	var names []string
 	for _, b := range o.Blocks {
 		names = append(names, b.Node)
 	}
 	require.Equal(t, []string{"n1", "n2", "n3", "n4", "n12", "n20", "n30", "subscribers"}, names)
-	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "missing, dead"}},
+	require.Equal(t, []plots.Window{{From: time.Second, Until: 4 * time.Second, Label: "missing, stale"}},
 		o.Blocks[5].WrongLists)
 	require.Contains(t, string(s.showOverview(false).SVG), "The 7 most affected of 30 nodes.")
 }

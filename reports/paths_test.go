@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/account"
+	"muster/checker/facts"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model/words"
@@ -22,15 +23,16 @@ func resultWith(table *account.Table) Result {
 
 func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 	back := func(seconds time.Duration) account.Cell {
-		return account.Cell{Prompt: 9, Failed: 1, Back: &account.Recovery{After: seconds * time.Second}}
+		l := &account.Lapse{To: seconds * time.Second, Calls: account.Calls{ServedAfter: seconds * time.Second}}
+		return account.Cell{Prompt: 9, Failed: 1, Recovery: l}
 	}
 	unwatched := back(4)
-	unwatched.Back.Idle = 2 * time.Second
+	unwatched.Recovery.To = 2 * time.Second
 	for want, cells := range map[string][]account.Cell{
 		"back within 2.0 s, worst 4.0 s\n":           {back(1), back(2), unwatched},
 		"back after 2.0 s, worst 9.0 s\n":            {back(9), back(1), back(2)},
 		"back after 1.0 s \\(2 of 3 runs\\)\n":       {back(1), back(1), {}},
-		"back after 2.0 s; worst: never recovered\n": {back(2), {Failed: 3, Stuck: []string{"n2"}}, back(1)},
+		"back after 2.0 s; worst: never recovered\n": {back(2), {Failed: 3, Stuck: []*account.Lapse{{Viewer: "n2"}}}, back(1)},
 		"all succeeded; worst: none succeeded\n":     {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
 	} {
 		var results []Result
@@ -57,14 +59,15 @@ func TestAnyTableFitsATerminal(t *testing.T) {
 			c := account.Column{Nodes: nodes(), Role: account.Roles[random.IntN(len(account.Roles))]}
 			for _, row := range account.Rows[:6-random.IntN(20)/19] {
 				c.Cells = append(c.Cells, account.Cell{
-					Row: row, Prompt: random.IntN(3), Failed: random.IntN(3), Failing: length(), Outage: length(),
-					OutageAt: nodes(), Untried: nodes(), Flawed: &account.Flawed{Flaw: "stale", Longest: length()},
+					Row: row, Prompt: random.IntN(3), Failed: random.IntN(3), Failing: facts.Span{To: length()},
+					Outage: &account.Lapse{To: length()}, OnlyAt: nodes(), Unconfirmed: nodes(),
+					Flaws: []account.Flawed{{Worst: account.Lapse{Kind: account.Stale, To: length()}, Viewers: nodes()}},
 				})
 			}
 			table.Sides = append(table.Sides, c)
 		}
 		r := resultWith(table)
-		text := r.firstScreen(false) + tableText("", group{results: []Result{r, r}}.table())
+		text := r.firstScreen(false) + tableText("", group{results: []Result{r, r}}.table(unlinked))
 		for line := range strings.SplitSeq(text, "\n") {
 			require.LessOrEqual(t, utf8.RuneCountInString(line), words.Width, line)
 			require.NotContains(t, line, "\x1b")

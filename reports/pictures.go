@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -68,7 +67,7 @@ func (s *shownRun) pictures() []plots.Picture {
 	return all
 }
 
-// availability counts the calls of a row per second, and adds the row's outages in the whole cluster.
+// availability counts the calls of a row per second, and adds the outages of the row's clients.
 func (s *shownRun) availability(row account.Row) plots.Available {
 	byStart := map[time.Duration]plots.Second{}
 	for _, o := range s.calls()[row] {
@@ -89,9 +88,9 @@ func (s *shownRun) availability(row account.Row) plots.Available {
 	for _, start := range slices.Sorted(maps.Keys(byStart)) {
 		available.Seconds = append(available.Seconds, byStart[start])
 	}
-	for _, h := range cmp.Or(s.Figures.Account, &account.Account{}).Harms {
-		if h.Kind == account.Stopped && h.Worst.Row == row {
-			available.Outages = append(available.Outages, plots.Outage{From: h.From, Until: h.To})
+	for _, l := range s.lapses() {
+		if l.Kind == account.Stopped && l.Row == row && l.IsOutage() {
+			available.Outages = append(available.Outages, plots.Outage{From: l.From, Until: l.To})
 		}
 	}
 	return available

@@ -49,7 +49,7 @@ func ServedIndex(out string) ([]byte, error) {
 	if len(results) == 0 && err != nil {
 		return nil, err
 	}
-	shown, err := indexWhile(isBeingWritten(out, results), out, results)
+	shown, err := indexOf(out, results, isBeingWritten(out, results))
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func TestTheServedIndexIsTheStoredOne(t *testing.T) {
 	out := t.TempDir()
 	folders := writeFolders(t, out, newFixture(1), asExpected(1))
 	newFixture(1).write(t, folders[0]+explanation.ReducedSuffix)
-	require.NoError(t, WriteIndex(t.Context(), out, folders))
+	require.NoError(t, WriteIndex(out, folders))
 	stored, _ := parsePage(t, run.Folder(out).Path(IndexFile))
 	served, err := ServedIndex(out)
 	require.NoError(t, err)

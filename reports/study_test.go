@@ -165,7 +165,7 @@ func TestSeveralSeedsAreSummedUpWithoutVary(t *testing.T) {
 		results := runsWith("", 80, 10, 50)[:seeds]
 		var table strings.Builder
 		require.NoError(t, Table(&table, results, false))
-		shown, err := indexOf("out", results)
+		shown, err := indexOf("out", results, false)
 		require.NoError(t, err)
 		html, err := page("index.html", shown)
 		require.NoError(t, err)

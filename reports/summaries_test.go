@@ -343,7 +343,7 @@ func TestForksDifferFromOrdinaryRuns(t *testing.T) {
 	var table strings.Builder
 	require.NoError(t, Table(&table, results, false))
 	require.Contains(t, table.String(), "5→7→8")
-	page, err := indexOf(t.TempDir(), results)
+	page, err := indexOf(t.TempDir(), results, false)
 	require.NoError(t, err)
 	require.Equal(t, "5→7→8", page.Scenarios[0].Seeds[0].Symbol)
 }
@@ -361,7 +361,7 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		writeFolders(t, filepath.Join(below, "broken"), broken)...)
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
-	page, err := indexOf(below, results, false)
+	page, err := indexOf(below, results, false, false)
 	require.NoError(t, err)
 	require.Len(t, page.Scenarios, 2)
 	require.Equal(t, "calm", page.Scenarios[0].Title)
@@ -466,7 +466,7 @@ func TestExcusedRequestsAreNamed(t *testing.T) {
 
 func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	r := resultsOf(t, asExpected(7))[0]
-	harm := func(kind string, length time.Duration) account.Harm {
+	harm := func(kind account.Kind, length time.Duration) account.Harm {
 		return account.Harm{
 			Path: account.Distro, Kind: kind, Place: []string{"n1"}, Count: 1, To: length, Length: length,
 		}
@@ -480,5 +480,6 @@ func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
 	require.Equal(t, maxHarms, strings.Count(screen, "Distro at n1: 1 live instance was missing"))
 	require.Contains(t, screen, "for up to 83 s, from 0.0 s to 83.0 s (allowed). "+
-		"The report has 15 lesser harms: Distro instances dead but listed for 3.0 s, stale for 1.0 s.")
+		"The report has 15 other events, among them: dead instances still listed in Distro for 3.0 s; "+
+		"instances stale in Distro for 1.0 s.")
 }

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/applications"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 )
 
@@ -84,7 +84,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	if !given.Any() {
 		return s
 	}
-	given = applications.Hide(given)
+	given = launch.Hide(given)
 	hadAny, a := s.Applications.Any(), &s.Applications
 	if given.Provider+given.Consumer != "" { // the commands share a folder, so they are replaced together
 		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
@@ -155,13 +155,13 @@ func (s Scenario) ofApplications() []verdict.Property {
 
 // applicationProblems returns what is wrong with the applications, and with the faults that are aimed at them.
 func (s Scenario) applicationProblems() (wrong []problem) {
-	revealed, _ := applications.Reveal(s.Applications) // only a run needs all values
+	revealed, _ := launch.Reveal(s.Applications) // only a run needs all values
 	for _, err := range each(revealed.Validate()) {
 		invalid, _ := errors.AsType[*model.FieldError](err)
 		wrong = append(wrong, problem{"applications." + invalid.Field, err})
 	}
 	for _, command := range [][2]string{{"provider", s.Applications.Provider}, {"consumer", s.Applications.Consumer}} {
-		if _, err := applications.Parse(command[1]); err != nil && command[1] != "" {
+		if _, err := launch.Parse(command[1]); err != nil && command[1] != "" {
 			wrong = append(wrong, problem{"applications." + command[0], fmt.Errorf("%s: %w", command[0], err)})
 		}
 	}
@@ -218,5 +218,5 @@ func (s Scenario) applicationFlags() []string {
 	if s.open.applications {
 		a = s.open.flags
 	}
-	return applications.Flags(a)
+	return launch.Flags(a)
 }

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/checker/applications"
 	"muster/checker/facts"
 	"muster/checker/verdict"
 	"muster/model/document"
+	"muster/model/launch"
 	"muster/model/spelling"
 	"muster/model/text"
 )
@@ -135,7 +135,7 @@ func decodeDocument(path string, d *document.Document, retime func(*Scenario)) (
 			retime(s)
 		}
 		s.locateApplications(path)
-		s.Applications = applications.Hide(s.Applications)
+		s.Applications = launch.Hide(s.Applications)
 		s.Cluster.resolveSettings(path)
 		if s.CopyOf != "" && path != "" {
 			if err := s.compareWithOriginal(); err != nil {

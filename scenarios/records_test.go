@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
-	"muster/checker/facts"
+	"muster/checker/account"
 	"muster/model"
 	"muster/model/run"
 )
@@ -54,7 +54,7 @@ func readRecords(t *testing.T, folder run.Folder) *records {
 			key.Cluster = cmp.Or(key.Cluster, model.DefaultCluster)
 			id := namedInstance{sent.Service, key, sent.Ephemeral}
 			r.writes[id] = append(r.writes[id], o)
-		case (sent.Call == model.Query || sent.Call == model.Observe) && succeeded(o):
+		case (sent.Call == model.Query && !sent.Read.NeedsLeader() || sent.Call == model.Observe) && succeeded(o):
 			r.lists = append(r.lists, heldList{
 				cmp.Or(o.Completed.Node, sent.Node), sent.Client, sent.Service, sent.T, o.Completed.T,
 				o.Completed.Instances,
@@ -95,9 +95,19 @@ func (l heldList) find(key model.InstanceKey) *model.Instance {
 	return nil
 }
 
+// deregistered is an instance that is listed after its deregistration. Its lapses are dead ones.
+const deregistered account.Kind = "deregistered"
+
+func kindOf(flaw account.Kind) account.Kind {
+	if flaw == deregistered {
+		return account.Dead
+	}
+	return flaw
+}
+
 // presence returns what is wrong with the presence or the health of an ephemeral instance in a list, and since when. It
 // allows no delay.
-func (r *records) presence(id namedInstance, l heldList) (_ facts.Flaw, since time.Duration) {
+func (r *records) presence(id namedInstance, l heldList) (_ account.Kind, since time.Duration) {
 	// last is the last acknowledged registration or deregistration, and sign the client's last sign of life.
 	// opposite is the first later attempt to undo last.
 	var last, sign, opposite model.Operation
@@ -116,34 +126,35 @@ func (r *records) presence(id namedInstance, l heldList) (_ facts.Flaw, since ti
 			opposite = w
 		}
 	}
-	isSilent := slices.ContainsFunc(r.silences[last.Invoked.Client], func(s [2]time.Duration) bool {
+	silence := slices.IndexFunc(r.silences[last.Invoked.Client], func(s [2]time.Duration) bool {
 		return s[0] <= l.asked && sign.Invoked.T < s[1]
 	})
+	isSilent := silence >= 0
 	shown := l.find(id.key)
 	isLeaving := opposite.Invoked.Call == model.Deregister
 	switch {
 	case !id.ephemeral, opposite.Invoked.Call == model.Register:
 	case shown != nil && isSilent:
-		return facts.FlawDead, sign.Completed.T
+		return account.Dead, r.silences[last.Invoked.Client][silence][0]
 	case shown != nil && isLeaving:
-		return facts.FlawLingering, opposite.Invoked.T
+		return deregistered, opposite.Invoked.T
 	case shown != nil && last.Invoked.Call == model.Deregister:
-		return facts.FlawLingering, last.Completed.T
+		return deregistered, last.Completed.T
 	case last.Invoked.Call != model.Register, isSilent, isLeaving:
 	case shown == nil:
-		return facts.FlawMissing, last.Completed.T
+		return account.Missing, last.Completed.T
 	case !shown.Healthy:
-		return facts.FlawUnhealthy, last.Completed.T
+		return account.Unhealthy, last.Completed.T
 	}
-	return facts.FlawNone, 0
+	return "", 0
 }
 
 // staleness reports whether a list shows a state of an instance that an acknowledged write has replaced, and
 // since when.
-func (r *records) staleness(id namedInstance, l heldList) (_ facts.Flaw, since time.Duration) {
+func (r *records) staleness(id namedInstance, l heldList) (_ account.Kind, since time.Duration) {
 	shown := l.find(id.key)
 	if shown == nil && id.ephemeral {
-		return facts.FlawNone, 0
+		return "", 0
 	}
 	// written is when the shown state was last written. A write without an answer may take effect at any time.
 	var written time.Duration
@@ -154,7 +165,7 @@ func (r *records) staleness(id namedInstance, l heldList) (_ facts.Flaw, since t
 		case succeeded(w) || id.ephemeral:
 			written = max(written, w.Completed.T)
 		case w.Completed.Phase != model.Fail:
-			return facts.FlawNone, 0
+			return "", 0
 		}
 	}
 	since = l.asked
@@ -164,9 +175,9 @@ func (r *records) staleness(id namedInstance, l heldList) (_ facts.Flaw, since t
 		}
 	}
 	if since == l.asked {
-		return facts.FlawNone, 0
+		return "", 0
 	}
-	return facts.FlawOutdated, since
+	return account.Stale, since
 }
 
 func hasValuesOf(shown *model.Instance, write model.Operation) bool {
@@ -184,7 +195,7 @@ func hasValuesOf(shown *model.Instance, write model.Operation) bool {
 type wrongStretch struct {
 	id       namedInstance
 	holder   string
-	how      facts.Flaw
+	how      account.Kind
 	from, to time.Duration
 	// behind is the greatest age of a change that one of the lists lacked.
 	behind time.Duration
@@ -208,8 +219,8 @@ func (r *records) stretches() (all []wrongStretch) {
 				continue
 			}
 			for _, s := range r.follow(id, lists, r.presence) {
-				// A steady death harms only if it expires late. Only verdicts follow an announced subscription.
-				s.isUnsure = id.service.IsSteady() && (kindsOfFlaws[s.how] == "dead" || model.IsSteady(s.holder))
+				// A steady death harms only if it expires late, and a steady subscriber may have left.
+				s.isUnsure = id.service.IsSteady() && (kindOf(s.how) == account.Dead || model.IsSteady(s.holder))
 				all = append(all, s)
 			}
 			for _, s := range r.follow(id, lists, r.staleness) {
@@ -224,7 +235,7 @@ func (r *records) stretches() (all []wrongStretch) {
 // follow returns the stretches of an instance in one holder's lists. A stretch begins with the write that the first
 // wrong list lacks, if the list before it is older, and ends with the next list or the next opposite write.
 func (r *records) follow(
-	id namedInstance, lists []heldList, flawIn func(namedInstance, heldList) (facts.Flaw, time.Duration),
+	id namedInstance, lists []heldList, flawIn func(namedInstance, heldList) (account.Kind, time.Duration),
 ) (all []wrongStretch) {
 	isOpen := false
 	for i, l := range lists {
@@ -233,15 +244,15 @@ func (r *records) follow(
 		if isOpen && isNear {
 			all[len(all)-1].to = l.answered
 		}
-		isOpen = isOpen && isNear && kindsOfFlaws[how] == kindsOfFlaws[all[len(all)-1].how]
-		if how == facts.FlawNone {
+		isOpen = isOpen && isNear && kindOf(how) == kindOf(all[len(all)-1].how)
+		if how == "" {
 			continue
 		}
 		if !isOpen {
 			all = append(all, wrongStretch{id: id, holder: l.holder, how: how, from: l.answered, to: l.answered})
 		}
 		s := &all[len(all)-1]
-		if !isOpen && isNear && (how == facts.FlawDead || lists[i-1].asked < since) {
+		if !isOpen && isNear && (kindOf(how) == account.Dead || lists[i-1].asked < since) {
 			s.from = since
 		}
 		s.behind = max(s.behind, l.asked-since)

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"muster/checker/applications"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/model/seeded"
 )
@@ -57,7 +57,7 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 	if v := &s.Load.Variety; v.Timeouts && v.Turn == 0 {
 		v.Turn = 1 + Stream(seed, s.Name, "turn").IntN(model.Turns)
 	}
-	s.Applications = applications.Hide(s.Applications) // a Go program may have made the scenario
+	s.Applications = launch.Hide(s.Applications) // a Go program may have made the scenario
 	details, err := s.JSON()
 	if err != nil {
 		return Resolved{}, err

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/checker/account"
-	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -91,7 +90,7 @@ func (r *records) isIn(zone, name string) bool { return zone == "" || r.machineO
 
 // longestStretch returns the longest time for which a holder in a zone had an instance wrong in one way.
 func (r *records) longestStretch(
-	zone string, flawIn func(namedInstance, heldList) (facts.Flaw, time.Duration), way facts.Flaw,
+	zone string, flawIn func(namedInstance, heldList) (account.Kind, time.Duration), way account.Kind,
 ) (longest time.Duration) {
 	for id := range r.writes {
 		held := map[string][]heldList{}
@@ -104,7 +103,7 @@ func (r *records) longestStretch(
 			for _, s := range r.follow(id, lists, flawIn) {
 				const usualDelay = 5 * time.Second
 				lastWrong := slices.IndexFunc(lists, func(l heldList) bool { return l.answered >= s.to }) - 1
-				isUsual := way == facts.FlawMissing &&
+				isUsual := way == account.Missing &&
 					lists[max(lastWrong, 0)].asked < r.registeredSince(id, s.from)+usualDelay
 				if s.how == way && !isUsual {
 					longest = max(longest, s.to-s.from)
@@ -137,9 +136,9 @@ func (r *records) deadListed(zone string) (longest time.Duration) {
 				continue
 			}
 			switch flaw, since := r.presence(id, l); flaw {
-			case facts.FlawDead:
+			case account.Dead:
 				longest = max(longest, l.answered-r.silences[writes[0].Invoked.Client][0][0])
-			case facts.FlawLingering:
+			case deregistered:
 				longest = max(longest, l.answered-since)
 			}
 		}
@@ -148,27 +147,27 @@ func (r *records) deadListed(zone string) (longest time.Duration) {
 }
 
 func (r *records) liveMissing(zone string) time.Duration {
-	return r.longestStretch(zone, r.presence, facts.FlawMissing)
+	return r.longestStretch(zone, r.presence, account.Missing)
 }
 
 // unreachableListed knows only partitions between whole zones.
 func (r *records) unreachableListed(zone string) time.Duration {
-	return r.longestStretch(zone, func(id namedInstance, l heldList) (facts.Flaw, time.Duration) {
+	return r.longestStretch(zone, func(id namedInstance, l heldList) (account.Kind, time.Duration) {
 		isFar := r.machineOf(r.writes[id][0].Invoked.Client).Zone != r.machineOf(l.holder).Zone
 		flaw, _ := r.presence(id, l)
-		if shown := l.find(id.key); shown == nil || !shown.Healthy || !isFar || flaw != facts.FlawNone {
-			return facts.FlawNone, 0
+		if shown := l.find(id.key); shown == nil || !shown.Healthy || !isFar || flaw != "" {
+			return "", 0
 		}
 		for _, s := range r.Plan.Injections {
 			if s.Kind != run.KindPartition || l.asked < s.At || l.answered >= s.Until {
 				continue
 			}
 			if cutFor := (l.asked - s.At) % cmp.Or(s.Period, s.Until); s.Period == 0 || cutFor < s.Period/2 {
-				return facts.FlawDead, l.asked - cutFor
+				return account.Dead, l.asked - cutFor
 			}
 		}
-		return facts.FlawNone, 0
-	}, facts.FlawDead)
+		return "", 0
+	}, account.Dead)
 }
 
 func (r *records) writeOutage(zone string) (longest time.Duration) {

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/checker/applications"
 	"muster/checker/history"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/changes"
+	"muster/model/launch"
 	"muster/model/nacosrelease"
 	"muster/model/run"
 	"muster/model/spelling"
@@ -335,7 +335,7 @@ func Parse(details json.RawMessage) (Scenario, error) {
 	if err := json.Unmarshal(details, &s); err != nil {
 		return s, fmt.Errorf("scenario: %w", err)
 	}
-	s.Applications = applications.Hide(s.Applications) // the stored details may hold secrets
+	s.Applications = launch.Hide(s.Applications) // the stored details may hold secrets
 	return s, s.Validate()
 }
 

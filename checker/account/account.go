@@ -12,8 +12,8 @@ import (
 
 // Account is what is true of a whole run.
 type Account struct {
-	// Lapses are sorted by their start. They are all those of calls, and those of lists that are harms, except each that
-	// lies within a longer one of the same sort at the same viewer.
+	// Lapses are sorted by their start. They are all those of calls, the worst of each impact, and the other harms of
+	// lists, except each that lies within a longer one of the same sort at the same viewer.
 	Lapses []*Lapse `json:"lapses,omitempty"`
 	// Harms are sorted by WorstFirst.
 	Harms []Harm `json:"harms,omitempty"`

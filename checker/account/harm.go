@@ -44,12 +44,11 @@ type RowCount struct {
 	Count int `json:"count"`
 }
 
-// IsLike reports whether two harms are of one kind and on one path, and stop the same row if they stop any.
+// IsLike reports whether two harms are of one kind and on one path.
 func (h Harm) IsLike(other Harm) bool {
-	sameRow := h.Kind != Stopped || h.Worst.Row == other.Worst.Row
 	sameInstances := h.Worst.IsExpiry() == other.Worst.IsExpiry() &&
 		h.Worst.Listing.IsPinned == other.Worst.Listing.IsPinned
-	return h.Path == other.Path && h.Kind == other.Kind && sameRow && sameInstances
+	return h.Path == other.Path && h.Kind == other.Kind && sameInstances
 }
 
 // LongestOfEachKind returns the longest of those harms that are like each other, in the order of the first of them.

@@ -166,6 +166,9 @@ func Samples(subscriptions []*Subscription, selects func(*Subscription) bool) []
 		}
 		at := facts.Place{Service: s.Service, Node: s.Client}
 		for i, push := range s.Pushes {
+			if !s.Sampled() && s.Until(i) == push.Answered { // a watch may deliver several lists at one moment
+				views = append(views, push)
+			}
 			for _, held := range (facts.Span{From: push.Answered, To: s.Until(i)}).Without(s.pauses) {
 				first := len(views)
 				views = appendSamples(views, push, held)

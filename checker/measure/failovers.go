@@ -42,7 +42,7 @@ func failoversOf(in history.Input) (all []Failover) {
 		if !hasOtherCause {
 			all = append(all, Failover{
 				At: milliseconds(fault.At), Text: fault.Text, Elected: milliseconds(elected - fault.At),
-				Write: firstWrite(in, fault.At, elected),
+				Write: firstWrite(in, leader, fault.At),
 			})
 		}
 	}
@@ -69,10 +69,11 @@ func needsLeader(l *account.Lapse) bool {
 }
 
 // firstWrite returns Failover.Write.
-func firstWrite(in history.Input, fault, elected time.Duration) *float64 {
+func firstWrite(in history.Input, leader string, fault time.Duration) *float64 {
 	first := facts.Never
 	for _, l := range lapse.OfCalls(in) {
-		if l.Place == account.AtNode && needsLeader(l) && l.Calls.ServedBefore <= elected && l.Calls.ServedAfter > elected {
+		isOfOthers := l.Place == account.AtNode && l.Viewer != leader && needsLeader(l)
+		if isOfOthers && l.Calls.ServedBefore < fault+facts.Noticeable && l.Calls.ServedAfter > fault {
 			first = min(first, l.Calls.ServedAfter)
 		}
 	}

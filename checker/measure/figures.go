@@ -49,10 +49,15 @@ func Measure(in history.Input, verdicts []verdict.Verdict) Figures {
 	t := newTabulator(in, lapses)
 	f := Figures{
 		Format: FiguresFormat, Failovers: failoversOf(in), Living: lapse.OfLists(in).Living, MissedRate: MissedRateOf(in),
-		LostOverrides: lostOverrides(in), Paths: t.table(), Impacts: impactsOf(in),
+		LostOverrides: lostOverrides(in), Paths: t.table(),
+	}
+	isWorst := map[*account.Lapse]bool{}
+	for _, i := range impactsOf(in) {
+		f.Impacts = append(f.Impacts, i.Impact)
+		isWorst[longest(i.lapses)] = true
 	}
 	f.Account = &account.Account{
-		Lapses: stored(lapses), Harms: harmsOf(in, lapses, t.isShown), Unjudged: lapse.Unjudged(in),
+		Lapses: stored(lapses, t.isShown, isWorst), Harms: harmsOf(in, lapses, t.isShown), Unjudged: lapse.Unjudged(in),
 		Unobserved: unobservedIn(in), Waits: waitsOf(in),
 	}
 	for _, s := range in.Plan.Injections {
@@ -66,16 +71,17 @@ func Measure(in history.Input, verdicts []verdict.Verdict) Figures {
 }
 
 // stored returns Account.Lapses. A partition leaves thousands of instances wrong at a node, which all end with the heal.
-func stored(lapses []*account.Lapse) (kept []*account.Lapse) {
+func stored(lapses []*account.Lapse, isShown, isWorst map[*account.Lapse]bool) (kept []*account.Lapse) {
 	coveredUntil := map[string]time.Duration{}
 	for _, l := range lapses {
-		if l.IsOfCalls() {
+		isNeeded := l.IsOfCalls() || isWorst[l]
+		if !l.IsOfCalls() && isHarm(l) {
+			key := fmt.Sprint(sortOf(l), l.Viewer, l.Nodes, isShown[l])
+			isNeeded = isNeeded || l.To > coveredUntil[key] || l.Length() > l.To-l.From
+			coveredUntil[key] = max(coveredUntil[key], l.To)
+		}
+		if isNeeded {
 			kept = append(kept, detached(l))
-		} else if isHarm(l) {
-			if key := sortOf(l) + l.Viewer; l.To > coveredUntil[key] || l.Length() > l.To-l.From {
-				coveredUntil[key] = max(coveredUntil[key], l.To)
-				kept = append(kept, detached(l))
-			}
 		}
 	}
 	return kept

@@ -76,7 +76,11 @@ func harmsOf(in history.Input, lapses []*account.Lapse, isShown map[*account.Lap
 	acrossPlaces := joined(atOnePlace, func(p part) string { return p.key }, func(first, next part) bool {
 		return next.From-first.From < facts.LongOutage && (next.To-first.To).Abs() < facts.LongOutage
 	})
-	for _, p := range append(parts, acrossPlaces...) {
+	acrossRows := joined(parts, func(p part) string { return p.key + p.Worst.Viewer }, func(first, next part) bool {
+		isWhole := !first.Worst.Calls.IsPartial && !next.Worst.Calls.IsPartial
+		return isWhole && next.From-first.From < lapse.Precision && (next.To-first.To).Abs() < lapse.Precision
+	})
+	for _, p := range append(acrossRows, acrossPlaces...) {
 		isMissed := func(node string) bool { return !slices.Contains(p.Place, node) }
 		members := membersDuring(in, facts.Span{From: p.From, To: max(p.To, p.From+1)})
 		p.AtAllNodes = len(members) > 1 && !slices.ContainsFunc(members, isMissed)
@@ -115,7 +119,7 @@ func partOf(l *account.Lapse, isShown bool) part {
 		p.instances = map[instance]bool{instanceOf(l): true}
 		return p
 	case l.Place == account.AtClients:
-		p.Place = l.Nodes
+		p.Place = slices.Clone(l.Nodes)
 	case l.Kind == account.Slow:
 		p.Count, p.Length = l.Calls.Slow, l.Calls.Slowest
 	}

@@ -162,7 +162,7 @@ func (k impactKind) unobserved(in history.Input, name verdict.Property) (longest
 }
 
 // impactsOf returns the impacts that a run shows.
-func impactsOf(in history.Input) (all []verdict.Impact) {
+func impactsOf(in history.Input) (all []*measurement) {
 	for _, zone := range append([]string{"", Subscribers}, run.Zones(in.Run.Machines)...) {
 		for _, kind := range ImpactKinds {
 			name := kind.Name.In(zone)
@@ -178,7 +178,7 @@ func impactsOf(in history.Input) (all []verdict.Impact) {
 				if needs := evidence[kind.Name]; needs != nil && zone != "" { // a review shows it without a verdict
 					i.AtLeast = i.AtLeast || needs(in, i).Exists()
 				}
-				all = append(all, i.Impact)
+				all = append(all, i)
 			}
 		}
 	}

@@ -232,7 +232,9 @@ func emptyLists(in history.Input, i *measurement) conclude.Doubt {
 	for _, v := range received {
 		around := missing[facts.Place{Service: v.Service, Node: v.Node}]
 		at := slices.IndexFunc(around, func(l *account.Lapse) bool {
-			return len(v.Listed) == 0 && l.From <= v.Answered && (v.Answered < l.To || v == l.Listing.Last)
+			// An answer from the leader is in no track, and may come before the node's first list.
+			hasBegun := max(l.Listing.Since, l.From-usualDelay) <= v.Asked
+			return len(v.Listed) == 0 && hasBegun && (v.Answered < l.To || v == l.Listing.Last)
 		})
 		if at < 0 || !i.covers(history.PlacesOf(in).ZoneOf(v.Client), v.Pushed()) {
 			continue

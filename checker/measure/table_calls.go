@@ -57,7 +57,7 @@ func (t *tabulator) callsCell(row account.Row, c account.Column) account.Cell {
 	cell.Failing = cell.Failing.Clipped(facts.Span{From: min(c.From, cell.Failing.To), To: c.To})
 	cell.Recovery = detached(recovery(lapses, facts.Selected(calls, account.IsTroubled), c))
 	cell.Outage = detached(longest(where(own, func(l *account.Lapse) bool { return l.IsOutage() && l.Calls.Failed > 0 })))
-	if l := cmp.Or(cell.Recovery, cell.Outage); l != nil {
+	if l := cmp.Or(cell.Recovery, cell.Outage); l != nil && l.From >= c.From {
 		cell.OnlyAt = t.onlyAt(l, own, calls)
 	}
 	for _, node := range c.Nodes {

@@ -57,7 +57,7 @@ func periodsOf(in history.Input) (all []period) {
 
 // worstOf returns the period in which the clients had the longest outage, if any was longer than an ordinary failover.
 // Otherwise it returns the one in which the running nodes failed calls or were late for longest, summed over rows and
-// nodes.
+// nodes, or else the longest.
 func worstOf(periods []period, lapses []*account.Lapse) period {
 	type track struct {
 		account.Row
@@ -87,7 +87,7 @@ func worstOf(periods []period, lapses []*account.Lapse) period {
 				}
 			}
 		}
-		if cmp.Or(cmp.Compare(outage, worstOutage), cmp.Compare(sum, worstSum)) > 0 {
+		if cmp.Or(cmp.Compare(outage, worstOutage), cmp.Compare(sum, worstSum), cmp.Compare(p.Length(), worst.Length())) > 0 {
 			worst, worstOutage, worstSum = p, outage, sum
 		}
 	}

@@ -158,7 +158,7 @@ func (v *values) ofLists(in history.Input, table *account.Table) {
 		if l.Listing.IsLate {
 			overdue[l.Kind] += max(0, l.To-max(l.From, l.Listing.Due))
 		}
-		if l.Place != account.AtNode && awaitsWrite(l) {
+		if wasThere := l.From == l.Listing.Since; wasThere && l.Place != account.AtNode && awaitsWrite(l) {
 			pushes = append(pushes, l.Length())
 		}
 	}

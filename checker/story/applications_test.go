@@ -2,8 +2,8 @@ package story_test
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -67,7 +67,7 @@ func (s *shop) judged(t *testing.T) (verdict.Verdict, string) {
 	figures := checker.Measure(s.Input)
 	table := opening.Of(s.Run, figures.Paths, figures.Account, 8)
 	at := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool { return v.Property == verdict.Pushed })
-	return verdicts[at], strings.Join(slices.Concat(table.Faults, table.Also), "\n")
+	return verdicts[at], fmt.Sprint(table.Faults, table.Also)
 }
 
 func TestHarmsNameProvidersAndConsumers(t *testing.T) {

@@ -44,10 +44,10 @@ func (c Cell) during(period facts.Span, nodes ...string) Cell {
 }
 
 // and joins two cells. The result has the gist of the worse.
-func (c Cell) and(next Cell) Cell {
-	both := slices.MaxFunc([]Cell{c, next}, compareCells).inFull("%s; %s", c.Text, next.Text).
-		orElse("%s; %s", c.narrowed(), next.narrowed())
-	both.Parts = slices.Concat(c.AllParts(), next.AllParts())
+func (c Cell) and(separator string, next Cell) Cell {
+	both := slices.MaxFunc([]Cell{c, next}, compareCells).inFull("%s", c.Text+separator+next.Text).
+		orElse("%s", c.narrowed()+separator+next.narrowed())
+	both.Parts = slices.Concat(c.AllParts(), []Linked{{Text: separator}}, next.AllParts())
 	return both
 }
 
@@ -167,7 +167,7 @@ func cellOf(cell account.Cell, c account.Column) Cell {
 	case lists.took == 0:
 		return calls
 	default:
-		return calls.and(lists)
+		return calls.and("; ", lists)
 	}
 }
 
@@ -255,13 +255,16 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 		return counts
 	}
 	outage := timed(impaired, "stopped for", l.Length())
+	if l.To != l.Calls.ServedAfter {
+		outage = outage.inFull("stopped for at least %s", Length(l.Length()))
+	}
 	if l.To > c.To+facts.Noticeable || l.From < c.From {
 		outage = outage.inFull("%s, until %s", outage.Text, words.Tenths(l.To))
 	}
 	if outage = qualified(outage, l, cell); cell.Failing.Length() < l.Length()+facts.LongOutage {
 		return outage
 	}
-	return outage.and(counts)
+	return outage.and("; ", counts)
 }
 
 // listsCell words what the lists of a cell showed.
@@ -274,7 +277,7 @@ func listsCell(cell account.Cell, c account.Column) Cell {
 		if n == 0 {
 			all = flawCell(f)
 		} else {
-			all = all.and(flawCell(f))
+			all = all.and("; ", flawCell(f))
 		}
 	}
 	return all
@@ -304,7 +307,7 @@ func flawCell(f account.Flawed) Cell {
 }
 
 // ofPinned describes the instances of the steady calls, which objectives do not count.
-const ofPinned = "of clients that stay at one node"
+const ofPinned = "of clients tied to one node"
 
 // viewersOf names some subscribers, or counts them.
 func viewersOf(names []string) string {

@@ -162,7 +162,10 @@ func WhatOf(h account.Harm) string {
 	}
 	switch h.Kind {
 	case account.Stopped:
-		return fmt.Sprintf("no %s succeeded for %s", stoppedNoun(h), length)
+		if len(h.Calls) > 1 {
+			length = "up to " + length
+		}
+		return fmt.Sprintf("no %s succeeded for %s", words.Either(stoppedNouns(h)), length)
 	case account.Failed:
 		return fmt.Sprintf("%s failed over %s", words.ListOf(calls), length)
 	case account.Slow:
@@ -175,24 +178,30 @@ func WhatOf(h account.Harm) string {
 	return fmt.Sprintf("%s %s %s for up to %s", subject, words.Were(h.Count), flawWords[h.Kind].state, length)
 }
 
-// KindOf names the kind of a harm with its path: "Raft writes stopped", "Distro instances missing".
+// KindOf names the kind of a harm with its path: "Raft calls stopped", "live instances missing in Distro".
 func KindOf(h account.Harm) string {
+	if h.Worst.IsOfCalls() {
+		return strings.TrimSpace(h.Path.Name() + " calls " + string(h.Kind))
+	}
 	what := flawWords[h.Kind].noun + "s " + flawWords[h.Kind].state
+	if h.Path != account.Only {
+		what += " in " + h.Path.Name()
+	}
 	switch {
-	case h.Kind == account.Stopped:
-		what = stoppedNoun(h) + "s stopped"
-	case h.Worst.IsOfCalls():
-		what = "calls " + string(h.Kind)
 	case h.Worst.IsExpiry():
 		what += " until their timeout"
 	case h.Worst.Listing.IsPinned:
 		what += " (" + ofPinned + ")"
 	}
-	return strings.TrimSpace(h.Path.Name() + " " + what)
+	return what
 }
 
-func stoppedNoun(h account.Harm) string {
-	return cmp.Or(strings.TrimSuffix(callsOf(&h.Worst), "s"), callNoun(h.Worst.Use))
+// stoppedNouns names one call of each row that has stopped.
+func stoppedNouns(h account.Harm) (nouns []string) {
+	for _, c := range h.Calls {
+		nouns = append(nouns, cmp.Or(strings.TrimSuffix(callsOf(&h.Worst), "s"), callNoun(c.Use)))
+	}
+	return nouns
 }
 
 func callNoun(use account.Use) string { return strings.TrimSuffix(string(use), "s") }

@@ -77,7 +77,7 @@ func withShare(c Cell, some, all int) Cell {
 	if some == 0 || some == all {
 		return c
 	}
-	return c.and(plain(unknown, fmt.Sprintf("in %d of %d runs", some, all)))
+	return c.and(" ", plain(unknown, fmt.Sprintf("(%d of %d runs)", some, all)))
 }
 
 func captionOverSeeds(tables []*account.Table) string {
@@ -173,7 +173,7 @@ func medianAndWorst(cells []Cell, row Row) Cell {
 	case median.short() == worst.short():
 		return retold(worst, worst.short())
 	case median.gist == worst.gist:
-		return retold(median, median.short()).and(retold(worst, "worst "+Length(worst.took)))
+		return retold(median, median.short()).and(", ", retold(worst, "worst "+Length(worst.took)))
 	}
-	return retold(median, median.short()).and(retold(worst, "worst: "+worst.short()))
+	return retold(median, median.short()).and("; ", retold(worst, "worst: "+worst.short()))
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/measure"
+	"muster/checker/account"
 	"muster/checker/verdict"
 	"muster/model"
 )
@@ -45,9 +45,9 @@ func TestARunWithManyInstancesKeepsTheServicesInTrouble(t *testing.T) {
 			Verdicts: []verdict.Verdict{
 				{Outcome: verdict.Violated, Evidence: []verdict.Evidence{{Service: new(service(4))}}},
 			},
-			WrongLists: []measure.WrongLists{
-				{Window: measure.Window{To: 10}, Service: service(2)},
-				{Window: measure.Window{To: 20}, Service: service(3)},
+			WrongLists: []*account.Lapse{
+				{To: 10, Listing: account.Listing{Service: service(2)}},
+				{To: 20, Listing: account.Listing{Service: service(3)}},
 			},
 		}
 		for i := range 5 * test.each {

@@ -18,7 +18,7 @@ import (
 func TestManyViewersHideNoDifference(t *testing.T) {
 	const viewers, brief = 12, 3 * time.Second
 	long := func(views []*facts.View) []Difference {
-		return slices.DeleteFunc(Differences(facts.ObservationsOf(views), nil, 0, brief, history.Look),
+		return slices.DeleteFunc(Differences(facts.ObservationsOf(views), nil, brief, history.Look),
 			func(d Difference) bool { return d.Span.Length() <= brief })
 	}
 	random, total := rand.New(rand.NewPCG(1, 2)), 0

@@ -37,6 +37,24 @@ func Group(all []verdict.Incident) []verdict.Incident {
 	})
 }
 
+// WithoutFalseRecoveries joins each late incident to a stuck one that overlaps it, and has all its viewers. The
+// incidents must be grouped.
+func WithoutFalseRecoveries(all []verdict.Incident) (kept []verdict.Incident) {
+	for _, next := range all {
+		at := slices.IndexFunc(kept, func(stuck verdict.Incident) bool {
+			hasViewers := len(next.Viewers) > 0 && len(union(stuck.Viewers, next.Viewers)) == len(stuck.Viewers)
+			isSame := stuck.Subject == next.Subject && stuck.Known == next.Known
+			return stuck.Kind == verdict.Stuck && isSame && hasViewers && stuck.From <= next.To && next.From <= stuck.To
+		})
+		if next.Kind == verdict.Late && at >= 0 {
+			kept[at].Properties = union(kept[at].Properties, next.Properties)
+		} else {
+			kept = append(kept, next)
+		}
+	}
+	return kept
+}
+
 // joinIf joins each incident with the last earlier one of its kind to which it belongs.
 func joinIf(all []verdict.Incident, belongs func(earlier, later verdict.Incident) bool) (joined []verdict.Incident) {
 	for _, next := range slices.SortedStableFunc(slices.Values(all), worstFirst) {

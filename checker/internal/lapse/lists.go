@@ -104,7 +104,7 @@ func withoutDead(stale, others []*account.Lapse) []*account.Lapse {
 	others = slices.DeleteFunc(slices.Clone(others), func(l *account.Lapse) bool { return l.Kind != account.Dead })
 	return slices.DeleteFunc(stale, func(l *account.Lapse) bool {
 		next := sort.Search(len(others), func(i int) bool { return others[i].From > l.From })
-		return next > 0 && others[next-1].Listing.Last.Answered >= l.Listing.Last.Answered
+		return next > 0 && others[next-1].To >= l.To
 	})
 }
 
@@ -278,7 +278,7 @@ func (f *listFollower) follow(
 				skipsWrite := previous != nil && previous.Listing.Since < period.From
 				open.Listing.AwaitsWrite = before == nil || before.Asked < period.From || skipsWrite
 				if isNear && open.Listing.AwaitsWrite {
-					open.From = period.From
+					open.From = max(period.From, cmp.Or(previous, &account.Lapse{}).From)
 				}
 				all = append(all, open)
 			}

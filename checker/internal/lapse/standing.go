@@ -111,6 +111,8 @@ func judgeCalls(in history.Input, verdicts []verdict.Verdict) {
 				return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == name })
 			})
 			switch {
+			case standing == account.ByDesign && l.Place == account.AtClients && l.Standing != "":
+				// Other calls of these clients could have been served, so the node of this one explains nothing.
 			case standing == account.ByDesign:
 				obstacles[obstacleOf(in, o)]++
 			case counts >= 0:
@@ -158,7 +160,7 @@ func concludeCalls(in history.Input, l *account.Lapse, obstacles map[string]int)
 	l.Calls.NeverRecovered = l.Calls.NeverRecovered && l.Standing == account.Violated
 }
 
-const noMajority = "because the node reached no majority"
+const noMajority = "because no majority was within reach"
 
 // obstacleOf says what kept a call from being served, if no design could have served it.
 func obstacleOf(in history.Input, o *model.Operation) string {
@@ -169,9 +171,9 @@ func obstacleOf(in history.Input, o *model.Operation) string {
 	case !isKnown:
 		return "because a node could not serve"
 	case !g.Always(facts.Took(o), func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) }):
-		return "because the node was down or paused"
+		return "because of a node that was down or paused"
 	case !g.Always(facts.Took(o), isReached):
-		return "because the clients were cut off from the node"
+		return "because of a cut between the clients and a node"
 	}
 	return noMajority
 }

@@ -18,17 +18,21 @@ import (
 func Unjudged(in history.Input) string {
 	var rows, flaws, nodes []string
 	var failed []*model.Operation
+	duties := requests.DutiesOf(in)
 	for _, row := range account.Rows {
-		byNode, names := facts.Grouped(slices.DeleteFunc(slices.Clone(OfCalls(in)), func(l *account.Lapse) bool {
-			return l.Row != row || l.Place != account.AtNode || l.Kind != account.Failed || l.Standing != account.NotJudged
-		}), func(l *account.Lapse) string { return l.Viewer }, strings.Compare)
-		for _, node := range names {
-			if failingTime(byNode[node], in.Bounds.Detect) < in.Bounds.Sync {
-				continue
+		var calls []*model.Operation
+		for _, l := range OfCalls(in) {
+			if l.Row == row && l.Place == account.AtNode && l.Standing == account.NotJudged {
+				calls = append(calls, facts.Selected(l.Calls.Troubled, func(o *model.Operation) bool {
+					standing, _ := duties.Standing(o)
+					return standing.IsWorseThan(account.WithinBound)
+				})...)
 			}
-			rows, nodes = append(rows, row.Title()), append(nodes, node)
-			for _, l := range byNode[node] {
-				failed = append(failed, l.Calls.Troubled...)
+		}
+		byNode, names := facts.Grouped(calls, history.NodeOf, strings.Compare)
+		for _, node := range names {
+			if failingTime(byNode[node], in.Bounds.Detect) >= in.Bounds.Sync {
+				rows, nodes, failed = append(rows, row.Title()), append(nodes, node), append(failed, byNode[node]...)
 			}
 		}
 	}
@@ -50,9 +54,8 @@ func Unjudged(in history.Input) string {
 	if nodes = slices.DeleteFunc(words.SortedNames(nodes), func(node string) bool { return node == "" }); len(nodes) > 0 {
 		text += " at " + words.ListOf(nodes)
 	}
-	duties := requests.DutiesOf(in)
 	hadTime := func(o *model.Operation) bool {
-		return !account.Succeeded(o) && (o.Invoked.Call == model.Observe || !duties.TimeoutTooShort(o, facts.Took(o)))
+		return o.Invoked.Call == model.Observe || !duties.TimeoutTooShort(o, facts.Took(o))
 	}
 	if len(failed) > 0 && !slices.ContainsFunc(failed, hadTime) {
 		text += ", with a load.timeout of only " + words.Bound(duties.Load.TimeoutOf(failed[0].Invoked.Client))
@@ -60,11 +63,11 @@ func Unjudged(in history.Input) string {
 	return text
 }
 
-// failingTime returns the time that some lapses cover, with the gaps between them that are shorter than a limit.
-func failingTime(lapses []*account.Lapse, gap time.Duration) time.Duration {
+// failingTime returns the time that some calls cover, with the gaps between them that are shorter than a limit.
+func failingTime(calls []*model.Operation, gap time.Duration) time.Duration {
 	var spans []facts.Span
-	for _, l := range lapses {
-		spans = append(spans, facts.Span{From: l.From, To: facts.LastEnd(l.Calls.Troubled)})
+	for _, o := range calls {
+		spans = append(spans, facts.Took(o))
 	}
 	series := facts.Extended(spans, gap)
 	return facts.TotalLength(series) - gap*time.Duration(len(series))

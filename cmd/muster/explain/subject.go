@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"muster/checker"
-	"muster/checker/applications"
 	"muster/checker/signature"
 	"muster/checker/verdict"
 	shrinkcmd "muster/cmd/muster/shrink"
@@ -23,6 +22,7 @@ import (
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -91,7 +91,7 @@ func packageAtFault(f shrinkcmd.Failure) string {
 	a := f.Scenario.Applications
 	for _, i := range checker.Incidents(verdicts) {
 		text := map[verdict.Party]string{verdict.ProviderLibrary: a.Provider, verdict.ConsumerLibrary: a.Consumer}
-		command, err := applications.Parse(text[i.AtFault])
+		command, err := launch.Parse(text[i.AtFault])
 		if err == nil && slices.Contains(i.Properties, f.Property) {
 			return command.Package(a.Folder)
 		}

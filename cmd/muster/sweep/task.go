@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"muster/checker/applications"
 	"muster/internal/runner/execution"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -63,7 +63,7 @@ func tasksOf(on *open.System, chosen []scenarios.Scenario, bundle open.Bundle) (
 		t := task{
 			Scenario: s, System: bundle, Omitted: on.Omitted(s), Known: on.Spec.KnownFor(s),
 			Flags: s.Flags, SharesFile: s.SharesFile, Definition: s.Definition, Tail: s.Tail,
-			ApplicationFiles: applications.HashOfFiles(s.Applications),
+			ApplicationFiles: launch.HashOfFiles(s.Applications),
 		}
 		if _, isFamily := s.Family(); isFamily {
 			t.Variant = &on.Spec.Variant

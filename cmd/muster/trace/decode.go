@@ -13,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"muster/checker/applications"
 	"muster/cmd/muster/replay"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/rerun"
@@ -21,6 +20,7 @@ import (
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/secret"
@@ -129,9 +129,9 @@ func captureMessages(
 		return nil, simulated.NameRelease(err, before)
 	}
 	var scenario struct{ Applications model.Applications }
-	_ = json.Unmarshal(before.Details, &scenario)             // the run has parsed it
-	revealed, _ := applications.Reveal(scenario.Applications) // and has needed all values
-	return secret.NewSet(append(applications.Secrets(revealed), on.Programs.Secrets()...)...), err
+	_ = json.Unmarshal(before.Details, &scenario)       // the run has parsed it
+	revealed, _ := launch.Reveal(scenario.Applications) // and has needed all values
+	return secret.NewSet(append(launch.Secrets(revealed), on.Programs.Secrets()...)...), err
 }
 
 // runDecoder builds cmd/decode and runs it on a capture.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/applications"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/model/seeded"
 	"muster/scenarios"
@@ -46,7 +46,7 @@ func deploy(r run.Run, folder run.Folder) (Deployment, error) {
 	if err := json.Unmarshal(r.Details, &own); err != nil {
 		return Deployment{}, fmt.Errorf("scenario %s: %w", r.Scenario, err)
 	}
-	revealed, err := applications.Reveal(own.Applications)
+	revealed, err := launch.Reveal(own.Applications)
 	if err != nil {
 		return Deployment{}, fmt.Errorf("scenario %s: %w", own.Name, err)
 	}
@@ -178,7 +178,7 @@ func (d Deployment) ObserverEnvironment() []string {
 	}
 	others := d.Applications
 	others.Request = nil // the workload finds those secrets itself, and a variable's size is limited
-	calls := model.Calls{Request: d.Applications.Request, List: others.List, Secrets: applications.Secrets(others)}
+	calls := model.Calls{Request: d.Applications.Request, List: others.List, Secrets: launch.Secrets(others)}
 	text, _ := json.Marshal(calls) // Validate has refused a rate that is not a number
 	return []string{model.EnvCalls + "=" + string(text)}
 }

@@ -12,11 +12,11 @@ import (
 	"strconv"
 	"time"
 
-	"muster/checker/applications"
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/model/runfiles"
 	"muster/scenarios"
@@ -78,7 +78,7 @@ func (e *Execution) startRecorder() (err error) {
 		return fmt.Errorf("run folder: %w", err)
 	}
 	e.recorder.knownTexts = knownTexts(e.scenario.Known)
-	e.recorder.Hide(applications.Secrets(e.deployment.Applications))
+	e.recorder.Hide(launch.Secrets(e.deployment.Applications))
 	return nil
 }
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/applications"
 	"muster/internal/runner/execution"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 )
 
@@ -36,7 +36,7 @@ func (s *Stage) prepareApplications(d execution.Deployment, nodes []run.Machine,
 			arguments, err = d.StandInArguments(*m, urls)
 			p = s.newWorkload(d, m.Name, arguments)
 		} else {
-			p, err = s.newApplication(d, *m, applications.PlaceOf(*m, i, d.Applications.Service, nodes))
+			p, err = s.newApplication(d, *m, launch.PlaceOf(*m, i, d.Applications.Service, nodes))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("live stage: %s: %w", m.Role, err)
@@ -75,8 +75,8 @@ func checkPortsFree(m run.Machine, a model.Applications) error {
 
 // newApplication returns the process of a team's own command. A Go package runs in a folder of its own, as it does on a
 // simulated machine. Any other command sees the folder in which its relative paths begin.
-func (s *Stage) newApplication(d execution.Deployment, m run.Machine, place applications.Place) (*process, error) {
-	command, err := applications.Parse(d.CommandOf(m))
+func (s *Stage) newApplication(d execution.Deployment, m run.Machine, place launch.Place) (*process, error) {
+	command, err := launch.Parse(d.CommandOf(m))
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func (s *Stage) newApplication(d execution.Deployment, m run.Machine, place appl
 
 // environmentOf returns the variables that a command gets besides muster's own. Libraries keep their caches in the home
 // folder, so each application gets its own, unless the command sets HOME.
-func environmentOf(command applications.Command, home string) []string {
+func environmentOf(command launch.Command, home string) []string {
 	variables := []string{"PYTHONUNBUFFERED=1"} // Python would keep a consumer's list in a buffer
 	if !slices.ContainsFunc(command.Environment, func(v string) bool { return strings.HasPrefix(v, "HOME=") }) {
 		installed := cmp.Or(os.Getenv("PYTHONUSERBASE"), filepath.Join(os.Getenv("HOME"), ".local"))

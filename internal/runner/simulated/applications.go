@@ -7,8 +7,8 @@ import (
 	"path"
 	"slices"
 
-	"muster/checker/applications"
 	"muster/internal/runner/execution"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/guest"
@@ -52,12 +52,12 @@ func (p *Programs) applicationGuests() (guests []run.Guest) {
 
 // bootApplications gives each provider and consumer a machine with its program and files, which does not run yet.
 func (s *Stage) bootApplications(d execution.Deployment, nodes []run.Machine) ([]run.Machine, error) {
-	s.applicationFiles = applications.HashOfFiles(d.Applications)
+	s.applicationFiles = launch.HashOfFiles(d.Applications)
 	machines, members := d.ApplicationMachines(), nodes[:d.Cluster.Nodes]
 	for i := range machines {
 		m := &machines[i]
 		m.Address = fmt.Sprintf("10.0.0.%d", len(s.machines)+1)
-		program, l, err := s.applicationOn(d, *m, applications.PlaceOf(*m, i, d.Applications.Service, members), nodes)
+		program, l, err := s.applicationOn(d, *m, launch.PlaceOf(*m, i, d.Applications.Service, members), nodes)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", m.Role, err)
 		}
@@ -81,14 +81,14 @@ func (s *Stage) bootApplications(d execution.Deployment, nodes []run.Machine) ([
 
 // applicationOn returns the program of an application's machine, and what it starts with.
 func (s *Stage) applicationOn(
-	d execution.Deployment, m run.Machine, place applications.Place, nodes []run.Machine,
+	d execution.Deployment, m run.Machine, place launch.Place, nodes []run.Machine,
 ) (program sim.Program, l launch, err error) {
 	if d.CommandOf(m) == "" {
 		l.arguments, err = d.StandInArguments(m, s.urls(d, nodes))
 		l.arguments = append(l.arguments, s.programs.nodes().clientArguments...)
 		return s.workloadProgram(d), l, err
 	}
-	command, err := applications.Parse(d.CommandOf(m))
+	command, err := launch.Parse(d.CommandOf(m))
 	if err != nil {
 		return program, l, err
 	}
@@ -127,5 +127,5 @@ func (s *Stage) BlockageOf(ctx context.Context, names []string) (*run.Blockage, 
 	return blockageOf(machines, s.world.Blocked)
 }
 
-// optionApplicationFiles is the key in run.json's options for applications.HashOfFiles.
+// optionApplicationFiles is the key in run.json's options for launch.HashOfFiles.
 const optionApplicationFiles = "application_files"

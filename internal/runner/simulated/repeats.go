@@ -9,9 +9,9 @@ import (
 	"regexp"
 	"slices"
 
-	"muster/checker/applications"
 	"muster/internal/runner/stage"
 	"muster/model/host"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -31,7 +31,7 @@ func (p *Programs) Repeats(ctx context.Context, r run.Run, scenario scenarios.Sc
 	if !maps.Equal(recorded, stage.Versions()) || !maps.Equal(optionsOf(r, given), given) {
 		return false
 	}
-	if r.Options[optionApplicationFiles] != applications.HashOfFiles(scenario.Applications) {
+	if r.Options[optionApplicationFiles] != launch.HashOfFiles(scenario.Applications) {
 		return false
 	}
 	if !scenario.WasRun(r) {

@@ -55,7 +55,7 @@ type Options struct {
 type Stage struct {
 	programs *Programs
 	options  Options
-	// applicationFiles is the result of applications.HashOfFiles.
+	// applicationFiles is the result of launch.HashOfFiles.
 	applicationFiles string
 
 	world     *sim.World

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"muster/checker/applications"
 	"muster/checker/regression"
 	"muster/internal/runner/system/source"
+	"muster/model/launch"
 	"muster/model/run"
 )
 
@@ -128,7 +128,7 @@ func (c *comparison) commandFor(limit time.Duration, name string, spec source.Sp
 		arguments = append(arguments, []string{"--known-triggers"})
 	}
 	command := slices.Concat([]string{"muster", name}, slices.Concat(arguments...), spec.Flags(), spec.Variant.Flags(),
-		applications.Flags(spec.Applications), spec.Known.Flags(), []string{"--against", c.named.Argument})
+		launch.Flags(spec.Applications), spec.Known.Flags(), []string{"--against", c.named.Argument})
 	if c.FailOnDifference {
 		command = append(command, "--fail-on-difference")
 	}

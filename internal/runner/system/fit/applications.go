@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/applications"
 	"muster/checker/verdict"
 	"muster/internal/runner/system"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/run"
 	"muster/scenarios"
 )
@@ -84,7 +84,7 @@ func needsOwnClients(scenario scenarios.Scenario) string {
 
 // refusesApplications returns an error if the system cannot run a scenario's applications.
 func refusesApplications(d system.Description, scenario scenarios.Scenario) error {
-	a, err := applications.Reveal(scenario.Applications)
+	a, err := launch.Reveal(scenario.Applications)
 	switch {
 	case err != nil:
 		return err
@@ -100,7 +100,7 @@ func refusesApplications(d system.Description, scenario scenarios.Scenario) erro
 			"--consumer", d.Server.Name)
 	}
 	for _, text := range []string{a.Provider, a.Consumer} {
-		if command, err := applications.Parse(text); err == nil {
+		if command, err := launch.Parse(text); err == nil {
 			if err := checkProgram(d, command, a.Folder); err != nil {
 				return err
 			}
@@ -110,7 +110,7 @@ func refusesApplications(d system.Description, scenario scenarios.Scenario) erro
 }
 
 // checkProgram returns an error unless the stage can run the program of a command.
-func checkProgram(d system.Description, command applications.Command, folder string) error {
+func checkProgram(d system.Description, command launch.Command, folder string) error {
 	_, missing := exec.LookPath(command.Package(folder))
 	switch {
 	case IsPackage(command.Package(folder)):

@@ -9,11 +9,11 @@ import (
 	"os"
 	"slices"
 
-	"muster/checker/applications"
 	"muster/internal/runner/programs"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/fit"
 	"muster/model"
+	"muster/model/launch"
 	"muster/model/words"
 	"muster/scenarios"
 )
@@ -23,7 +23,7 @@ import (
 func (s Spec) resolveApplications() (_ Spec, err error) {
 	a := &s.Applications
 	for _, flag := range [][2]string{{"--provider", a.Provider}, {"--consumer", a.Consumer}} {
-		if _, err := applications.Parse(flag[1]); err != nil && flag[1] != "" {
+		if _, err := launch.Parse(flag[1]); err != nil && flag[1] != "" {
 			return s, fmt.Errorf("%s: %w", flag[0], err)
 		}
 	}
@@ -45,7 +45,7 @@ func (s Spec) WithPackagesOf(scenario scenarios.Scenario) Spec {
 // withPackagesOf returns a spec that also builds the Go packages of some applications.
 func (s Spec) withPackagesOf(a model.Applications) Spec {
 	for _, text := range []string{a.Provider, a.Consumer} {
-		command, err := applications.Parse(text)
+		command, err := launch.Parse(text)
 		if err != nil {
 			continue // there is none
 		}
@@ -77,7 +77,7 @@ func (v Variant) applicationsWord() string {
 	if !v.Applications.Any() {
 		return ""
 	}
-	text, _ := json.Marshal(applications.Hide(v.Applications)) // flags give only texts and whole numbers
+	text, _ := json.Marshal(launch.Hide(v.Applications)) // flags give only texts and whole numbers
 	sum := sha256.Sum256(text)
 	return fmt.Sprintf("%s-%x", runs.Word(words.Truncated(v.Applications.Scoped().Name, 30)), sum[:3])
 }

@@ -1,4 +1,4 @@
-package applications
+package launch
 
 import (
 	"maps"

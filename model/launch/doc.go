@@ -1,0 +1,2 @@
+// Package launch says how a team's own applications are started: their command lines, their files and their secrets.
+package launch
