@@ -112,3 +112,8 @@ func (v VerdictSet) worstOutcome() verdict.Outcome {
 	}
 	return ""
 }
+
+// marks returns the values of some runs: 1 for each that has failed, and 0 for the others.
+func marks(failed, runs int) []float64 {
+	return append(slices.Repeat([]float64{1}, failed), make([]float64, runs-failed)...)
+}

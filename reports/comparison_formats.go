@@ -28,7 +28,7 @@ func (c Comparison) WriteMarkdown(w io.Writer) error {
 	return err
 }
 
-// WriteFiles writes ComparisonFile with its plots, comparison.md and the JUnit file comparison.xml into a folder.
+// WriteFiles writes ComparisonFile, comparison.md and the JUnit file comparison.xml into a folder.
 func (c Comparison) WriteFiles(dir string) error {
 	s := c.shown()
 	s.dir = dir
@@ -143,7 +143,7 @@ func (s passage) markdown() string {
 		parts = append(parts, fmt.Sprintf("**%s:** %s", words.Capitalized(row.Label), cell(row.Text)))
 	}
 	for _, l := range s.Links {
-		if len(s.series) == 0 { // a pull request cannot reach the runs of a finding
+		if !s.isFinding { // a pull request cannot reach the runs of a finding
 			links = append(links, text.MarkdownLink(l.Name, l.Link))
 		}
 	}

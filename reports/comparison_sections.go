@@ -9,7 +9,6 @@ import (
 	"muster/model/difference"
 	"muster/model/words"
 	"muster/reports/opening"
-	"muster/reports/plots"
 )
 
 // passage is a section of a comparison. The terminal, Markdown and the page lay out the same sections.
@@ -25,7 +24,8 @@ type passage struct {
 	// IsFirst is set if it belongs on the one screen of a pull request. A terminal omits it if IsFolded is set, and
 	// the page shows it after a click.
 	IsFirst, IsFolded bool
-	series            []regression.Series
+	// isFinding is set for a regression or a suspicion.
+	isFinding bool
 }
 
 // The most suspicions, differences and unreached lines that are shown without a click.
@@ -97,8 +97,11 @@ func (s shownComparison) ofFinding(f regression.Finding) passage {
 	if harm.After == "" {
 		example = words.Elided(f.Evidence, 200)
 	}
+	if s.Pair != nil { // its own table has all harms that differ
+		harm.Table = opening.Table{}
+	}
 	return passage{
-		Lead: f.Lead(), Table: harm.Table, series: f.Series,
+		Lead: f.Lead(), Table: harm.Table, isFinding: true,
 		Story: rowsOf("typical", f.Rest(), "case", sentences(place+".", harm.Faults), "before", harm.Before,
 			"after", harm.After, "example", example),
 		Code: difference.Difference{Lines: f.Lines}.Rows(), Commands: rowsOf("repeat", f.Repeat, "replay", f.Replay),
@@ -130,36 +133,4 @@ func (c Comparison) changesTable() opening.Table {
 		t.Rows = append(t.Rows, opening.Row{Name: s.Case, Cells: cells})
 	}
 	return t
-}
-
-// Pictures plots the runs of a finding on both builds.
-func (s passage) Pictures() (all []plots.Picture) {
-	for _, series := range s.series {
-		title := strings.ReplaceAll(series.Subject(), " …", "\u00a0…")
-		base, changed := series.Base, series.Changed
-		switch never := regression.Unrecovered; {
-		case never(base)+never(changed) > 0: // such values fit on no axis
-			base, changed = marks(never(base), len(base)), marks(never(changed), len(changed))
-			fallthrough
-		case series.Failure != nil:
-			all = append(all, plots.FailedRuns(title, base, changed))
-		case series.Unit == "ms" && slices.ContainsFunc(changed, func(ms float64) bool { return ms >= 1000 }):
-			all = append(all, plots.Builds(title, "seconds", inSeconds(base), inSeconds(changed)))
-		default:
-			all = append(all, plots.Builds(title, series.Unit, base, changed))
-		}
-	}
-	return all
-}
-
-// marks returns the values of some runs: 1 for each that has failed, and 0 for the others.
-func marks(failed, runs int) []float64 {
-	return append(slices.Repeat([]float64{1}, failed), make([]float64, runs-failed)...)
-}
-
-func inSeconds(milliseconds []float64) (all []float64) {
-	for _, ms := range milliseconds {
-		all = append(all, ms/1000)
-	}
-	return all
 }

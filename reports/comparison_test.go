@@ -50,7 +50,6 @@ func TestEveryFormatHasTheOutcomeAndKeepsTextAsText(t *testing.T) {
 		}
 		require.NoError(t, checkJUnit(files["xml"]))
 		require.Contains(t, files["xml"], c.junit)
-		require.Equal(t, c.election > 2100, strings.Contains(files["html"], "<svg"))
 		var text strings.Builder
 		require.NoError(t, changes.WriteText(&text))
 		for _, written := range []string{text.String(), files["md"], files["html"]} {

@@ -97,3 +97,22 @@ func (r Result) verdict(property verdict.Property) (verdict.Verdict, bool) {
 	}
 	return verdict.Verdict{}, false
 }
+
+// takeCommonTitle removes from the titles of several groups what all of them have, and returns it.
+func takeCommonTitle(all []group) string {
+	if len(all) < 2 {
+		return ""
+	}
+	shared := group{stage: all[0].stage, profile: all[0].profile, protocol: all[0].protocol, nodes: all[0].nodes}
+	parts := func(g *group) []*string { return []*string{&g.stage, &g.profile, &g.protocol, &g.nodes} }
+	for at, part := range parts(&shared) {
+		if slices.ContainsFunc(all, func(g group) bool { return *parts(&g)[at] != *part }) {
+			*part = ""
+			continue
+		}
+		for i := range all {
+			*parts(&all[i])[at] = ""
+		}
+	}
+	return shared.title()
+}

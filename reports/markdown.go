@@ -74,7 +74,7 @@ func WriteMarkdown(w io.Writer, results []Result, out, linked string) error {
 	}
 	grids, unreviewed := gridsOf(results, linkOf)
 	all, tables := groups(unreviewed), ""
-	common, isFew := takeCommonNodes(all), len(all) <= maxDescribedRuns
+	common, isFew := takeCommonTitle(all), len(all) <= maxDescribedRuns
 	rows := map[string][]string{}   // by their sign
 	passed := map[string][]string{} // by the violations that they accept
 	for _, gap := range count.Gaps {
@@ -164,19 +164,6 @@ func seedsOf(results []Result) string {
 		seeds = append(seeds, r.Run.Seed)
 	}
 	return "seeds " + seedList(seeds)
-}
-
-// takeCommonNodes removes the nodes from the titles of many groups that all have the same, and returns them.
-func takeCommonNodes(all []group) (common string) {
-	isOther := func(g group) bool { return g.nodes == "" || g.nodes != all[0].nodes }
-	if len(all) <= maxDescribedRuns || slices.ContainsFunc(all, isOther) {
-		return ""
-	}
-	common = " [" + all[0].nodes + "]"
-	for i := range all {
-		all[i].nodes = ""
-	}
-	return common
 }
 
 // acceptedViolations returns sentences that name the properties which some passing runs have violated, or "".

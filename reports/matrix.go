@@ -27,8 +27,6 @@ type matrixRow struct {
 	Scenario, Variant, Link string
 	// Runs counts the row's runs, and Mood is their result.
 	Runs, Mood string
-	// Seeds link to single runs.
-	Seeds []indexCell
 	// Cells has an entry for each column. It is zero if no run judged the property.
 	Cells []indexCell
 
@@ -127,9 +125,6 @@ func newMatrix(rows []matrixRow) (m matrix) {
 	return m
 }
 
-// maxSeeds is how many single runs a row links to.
-const maxSeeds = 5
-
 // matrixRow returns the group's row. linkOf returns the address of a run's page.
 func (g group) matrixRow(linkOf func(Result) string) matrixRow {
 	row := newMatrixRow(g.title(), countRuns(g.results))
@@ -138,9 +133,6 @@ func (g group) matrixRow(linkOf func(Result) string) matrixRow {
 		for _, v := range r.Verdicts {
 			entryOf(&row.tallies, v.Property).add(v, 1, linkOf(r))
 		}
-	}
-	if row.Seeds = g.seedCells(linkOf); len(row.Seeds) > maxSeeds {
-		row.Seeds = append(row.Seeds[:maxSeeds-1], indexCell{Symbol: "…", Link: row.Link, Title: "all seeds"})
 	}
 	return row
 }

@@ -66,22 +66,6 @@ func newReview(results []Result, linkOf func(Result) string) (_ *grid, others []
 	return v, others
 }
 
-// takeCommonTitle removes from the titles of some groups what all of them have, and returns it.
-func takeCommonTitle(all []group) string {
-	shared := group{stage: all[0].stage, profile: all[0].profile, protocol: all[0].protocol, nodes: all[0].nodes}
-	parts := func(g *group) []*string { return []*string{&g.stage, &g.profile, &g.protocol, &g.nodes} }
-	for at, part := range parts(&shared) {
-		if slices.ContainsFunc(all, func(g group) bool { return *parts(&g)[at] != *part }) {
-			*part = ""
-			continue
-		}
-		for i := range all {
-			*parts(&all[i])[at] = ""
-		}
-	}
-	return shared.title()
-}
-
 // figuresWithLimits returns the figures that some run limits, in any zone. limits has the text of each limit that all
 // those runs put on the whole cluster.
 func figuresWithLimits(results []Result) (figures []verdict.Property, limits map[verdict.Property]string) {

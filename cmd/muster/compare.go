@@ -72,7 +72,7 @@ the rest are compared).`,
 	command.Flags().BoolVar(&c.FailOnDifference, "fail-on-difference", false,
 		"for two single runs or traces: exit with 1 if they differ, even if that is no worse")
 	command.Flags().StringVarP(&c.Out, "out", "o", "",
-		"also write a page with plots, the Markdown and a JUnit file into this `folder`")
+		"also write a page, the Markdown and a JUnit file into this `folder`")
 	for _, name := range []string{"out", "messages", "full-trace", "fail-on-difference"} {
 		command.MarkFlagsMutuallyExclusive("write", name)
 	}
