@@ -12,7 +12,7 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model"
-	"muster/model/launch"
+	"muster/model/applaunch"
 	"muster/model/run"
 )
 
@@ -84,7 +84,7 @@ func (s Scenario) WithApplications(given model.Applications) Scenario {
 	if !given.Any() {
 		return s
 	}
-	given = launch.Hide(given)
+	given = applaunch.Hide(given)
 	hadAny, a := s.Applications.Any(), &s.Applications
 	if given.Provider+given.Consumer != "" { // the commands share a folder, so they are replaced together
 		a.Provider, a.Consumer, a.Folder = given.Provider, given.Consumer, given.Folder
@@ -155,13 +155,13 @@ func (s Scenario) ofApplications() []verdict.Property {
 
 // applicationProblems returns what is wrong with the applications, and with the faults that are aimed at them.
 func (s Scenario) applicationProblems() (wrong []problem) {
-	revealed, _ := launch.Reveal(s.Applications) // only a run needs all values
+	revealed, _ := applaunch.Reveal(s.Applications) // only a run needs all values
 	for _, err := range each(revealed.Validate()) {
 		invalid, _ := errors.AsType[*model.FieldError](err)
 		wrong = append(wrong, problem{"applications." + invalid.Field, err})
 	}
 	for _, command := range [][2]string{{"provider", s.Applications.Provider}, {"consumer", s.Applications.Consumer}} {
-		if _, err := launch.Parse(command[1]); err != nil && command[1] != "" {
+		if _, err := applaunch.Parse(command[1]); err != nil && command[1] != "" {
 			wrong = append(wrong, problem{"applications." + command[0], fmt.Errorf("%s: %w", command[0], err)})
 		}
 	}
@@ -218,5 +218,5 @@ func (s Scenario) applicationFlags() []string {
 	if s.open.applications {
 		a = s.open.flags
 	}
-	return launch.Flags(a)
+	return applaunch.Flags(a)
 }

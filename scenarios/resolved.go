@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"muster/model"
-	"muster/model/launch"
+	"muster/model/applaunch"
 	"muster/model/run"
 	"muster/model/seeded"
 )
@@ -57,7 +57,7 @@ func Resolve(s Scenario, seed uint64) (Resolved, error) {
 	if v := &s.Load.Variety; v.Timeouts && v.Turn == 0 {
 		v.Turn = 1 + Stream(seed, s.Name, "turn").IntN(model.Turns)
 	}
-	s.Applications = launch.Hide(s.Applications) // a Go program may have made the scenario
+	s.Applications = applaunch.Hide(s.Applications) // a Go program may have made the scenario
 	details, err := s.JSON()
 	if err != nil {
 		return Resolved{}, err

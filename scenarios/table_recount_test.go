@@ -44,7 +44,7 @@ func recountTable(t *testing.T, folder run.Folder) {
 		assert.True(t, l.Standing == account.Violated || !l.Calls.NeverRecovered, "%s: %+v", folder, *l)
 	}
 	for _, f := range result.Figures.Values {
-		assert.NotContains(t, regression.Series{Name: f.Name, Unit: f.Unit}.Clause(), f.Name, "it has no phrase")
+		assert.NotRegexp(t, "_|%!", regression.Series{Name: f.Name, Unit: f.Unit}.Clause(), "%s has no phrase", f.Name)
 	}
 
 	var screen strings.Builder

@@ -37,6 +37,7 @@ cluster: {zones: {east: [n1, n2], west: [n3]}}
 load: {ephemeral_clients: 6, persistent_clients: 3, subscribers: 2, operations_per_second: 6}
 objectives: {dead_listed: 40s, live_missing: 10s, change_delay: 15s, write_outage: 5s, read_outage: 5s}
 zone_objectives: {west: {write_outage: 8s}, subscribers: {change_delay: 10s}}
+draw: {from: 12s, until: 62s, kinds: [partition, isolate, zone, kill, crash, pause, clock-jump, slow-link]}
 `
 
 // Each figure on the screen, the page, the index and the summary of a run is that of a lapse, each lapse is in the
@@ -46,7 +47,7 @@ func TestViewsOfDrawnRunsAgreeWithTheLapses(t *testing.T) {
 	plain, err := scenarios.Find("anything-goes")
 	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "zones.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(withZones+"draw: {}\n"), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(withZones), 0o600))
 	zoned, err := scenarios.ReadFile(file)
 	require.NoError(t, err)
 	for i := range uint64(slow.Size(10, 100)) {

@@ -22,7 +22,7 @@ import (
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
-	"muster/model/launch"
+	"muster/model/applaunch"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -91,7 +91,7 @@ func packageAtFault(f shrinkcmd.Failure) string {
 	a := f.Scenario.Applications
 	for _, i := range checker.Incidents(verdicts) {
 		text := map[verdict.Party]string{verdict.ProviderLibrary: a.Provider, verdict.ConsumerLibrary: a.Consumer}
-		command, err := launch.Parse(text[i.AtFault])
+		command, err := applaunch.Parse(text[i.AtFault])
 		if err == nil && slices.Contains(i.Properties, f.Property) {
 			return command.Package(a.Folder)
 		}

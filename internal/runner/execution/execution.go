@@ -16,7 +16,7 @@ import (
 	"muster/checker/history"
 	"muster/checker/verdict"
 	"muster/model"
-	"muster/model/launch"
+	"muster/model/applaunch"
 	"muster/model/run"
 	"muster/model/runfiles"
 	"muster/scenarios"
@@ -78,7 +78,7 @@ func (e *Execution) startRecorder() (err error) {
 		return fmt.Errorf("run folder: %w", err)
 	}
 	e.recorder.knownTexts = knownTexts(e.scenario.Known)
-	e.recorder.Hide(launch.Secrets(e.deployment.Applications))
+	e.recorder.Hide(applaunch.Secrets(e.deployment.Applications))
 	return nil
 }
 

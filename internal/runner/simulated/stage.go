@@ -55,7 +55,7 @@ type Options struct {
 type Stage struct {
 	programs *Programs
 	options  Options
-	// applicationFiles is the result of launch.HashOfFiles.
+	// applicationFiles is the result of applaunch.HashOfFiles.
 	applicationFiles string
 
 	world     *sim.World

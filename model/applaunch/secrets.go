@@ -1,4 +1,4 @@
-package launch
+package applaunch
 
 import (
 	"encoding/json"

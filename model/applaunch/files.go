@@ -1,4 +1,4 @@
-package launch
+package applaunch
 
 import (
 	"crypto/sha256"
