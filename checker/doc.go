@@ -4,22 +4,39 @@
 //
 // Call [JudgeFolder] or [Judge]. A [verdict.Verdict] is Holds, Violated or Undecided, quotes the guarantee in one
 // sentence, and carries evidence. A checker that found nothing to check says Undecided, never Holds. [Measure] returns
-// a run's [measure.Figures], and [Tell] and [Advise] explain verdicts in words.
+// a run's [measure.Figures], and [Advise] says what would decide a verdict.
 //
-// Start reading at property.go, whose table names the function of each guarantee, and then judge.go.
+// # The model
 //
-// # How lists are judged
+//	epoch     who reaches whom, for a period                                        internal/reach
+//	track     what one viewer, a node or a subscriber, listed of one instance;      internal/track
+//	          or how the calls of one row fared at one node, or for one side
+//	allowed   what a track may show in an epoch; a tolerance only widens it         internal/allowed
+//	lapse     a period in which a track failed, or differed from what its client    internal/lapse
+//	          had written, whatever the faults were
+//	verdict   whether some tracks stayed within what was allowed                    property.go
 //
-// Faults switch no property off. A subscriber's last push is judged like a node's list. A run goes through these steps,
-// each in a package below checker:
+// In this history, n3 is cut off while a client replaces v1 by v2:
 //
-//	history     what the run has recorded, with its bounds, tolerances and traits
-//	reach       who reaches whom at each moment, and so what a node must know
-//	allowed     the model: the states in which a list may show an instance
-//	compare     where two viewers differ
-//	tolerance   the table of tolerances, which excuse some mismatches
-//	incident    whether the other mismatches are wrong, stuck or late
-//	conclude    the outcome, the reason and the counts
+//	epochs     calm      |   n3 is cut off        |<- converge ->|  calm
+//	write v2                 [-]
+//	n1 lists   v1 v1 v1 v1 v1   v2 v2 v2 v2 v2 v2 v2 v2 v2 v2 v2 v2 v2 v2 v2
+//	n3 lists   v1 v1 v1 v1 v1   v1 v1 v1 v1 v1 v1 v1 v1 v1 v1 v1 v1 v1 v2 v2
+//	allowed    v1            |  v1 or v2                         |  v2
+//	lapse                      [=======================================]
+//	cases                                                           x  x
+//
+// The lapse is what a client suffered: n3 was stale from the write on. The cases are the lists that no epoch allows, and
+// that no tolerance excuses. They violate a property, and give the lapse its standing: late here, stuck if n3 had never
+// caught up, and wrong if no delay could explain them. A lapse without cases is allowed, and says why. A case outside
+// all lapses, such as an early expiry, becomes one. Calls are judged in the same way, by whether their node had to serve.
+//
+//	history -> tracks -> lapses ----> harms, table, objectives, figures for comparisons -> screen -> page
+//	              `----> cases -^
+//	                       `--------> verdicts and their incidents
+//
+// Package measure selects from the lapses, and only counts calls besides. Linearizability, the stores, the comparison of
+// two viewers (internal/compare) and the checks inside the servers do not use tracks.
 //
 // # Where to change what
 //
@@ -30,11 +47,11 @@
 //	linearizability, checked with porcupine      checker/internal/linear/linearizable.go
 //	a default bound, such as that of converge    checker/history/bounds.go
 //	a tolerance                                  checker/internal/tolerance/table.go
-//	what counts as an outage                     checker/measure/outage_spans.go
+//	where a lapse begins and ends                checker/internal/lapse/calls.go and lists.go
+//	whether it is wrong, stuck or late           checker/internal/incident
 //	a figure for objectives                      checker/measure/impacts.go
 //	the key that sets its limit                  checker/measure/objectives.go
-//	the figures in the table of a run            checker/measure/table.go
-//	a new row in that table                      the steps at Rows in checker/account/design.go
+//	a new row in the table of a run              the steps at Rows in checker/account/design.go
 //	the harms of a run                           checker/measure/harms.go
 //	the advice when undecided                    checker/story/advice.go
 //

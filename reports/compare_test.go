@@ -423,7 +423,7 @@ func TestReadBaselineSaysWhatIsWrong(t *testing.T) {
 		"{\n<<<<<<< HEAD": "line 2: invalid character '<'",
 		`{"format"`:       "line 1: unexpected end",
 		`nothing`:         "is not a baseline file",
-		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 4",
+		`{}`:              "unsupported baseline format 0; this build reads formats 1 to 5",
 		`{"format": 7}`:   "baseline format 7",
 		`{"format": 1, "scenarios": [{"scenario": "x", "verdicts": [{"holds": -1}]}]}`: "cannot be negative",
 

@@ -64,7 +64,7 @@ func TestPageOpensWithTheSummaryAndTheViolations(t *testing.T) {
 
 func TestAReportReadsFromTheTop(t *testing.T) {
 	_, _, root := reportOf(t, newFixture(1))
-	want := []string{"paths", "brief", "overview", "lists", "findings", "pictures", "timeline", "verdicts"}
+	want := []string{"brief", "paths", "overview", "lists", "findings", "pictures", "timeline", "verdicts"}
 	var order []string
 	for _, n := range elements(root, func(n *html.Node) bool { return slices.Contains(want, attribute(n, "id")) }) {
 		order = append(order, attribute(n, "id"))

@@ -147,7 +147,7 @@ func (s *shownRun) blocks(path account.Path, lanes []plots.Lane) (all []plots.Bl
 			continue
 		}
 		for _, o := range s.calls()[row] {
-			b := &all[blockOf(cmp.Or(o.Completed.Node, o.Invoked.Node))]
+			b := &all[blockOf(s.nodeFor(o))]
 			b.Operations = append(b.Operations, plots.Operation{
 				Kind: string(row.Use), Invoked: o.Invoked.T, Took: o.Completed.T - o.Invoked.T, Outcome: experienced(o),
 			})

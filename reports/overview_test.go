@@ -111,6 +111,9 @@ func TestOverviewOfALargeClusterShowsTheAffectedNodes(t *testing.T) {
 		{From: 2 * time.Second, To: 4 * time.Second, Viewer: "n20", Kind: account.Stale},
 		{From: 2 * time.Second, To: 4 * time.Second, Viewer: "s1", Place: account.AtSubscriber, Kind: account.Stale},
 	}}
+	for _, l := range s.Figures.Account.Lapses {
+		l.Listing.IsLate = true
+	}
 	o := s.overview(false)
 	var names []string
 	for _, b := range o.Blocks {

@@ -29,6 +29,7 @@ type shownRun struct {
 	joined  []model.Operation                  // see operations
 	counted []*model.Operation                 // see measured
 	byRow   map[account.Row][]*model.Operation // see calls
+	places  *history.Places                    // see nodeFor
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
 	absentFiles  []string
 	events       []run.NodeEvent
@@ -108,6 +109,14 @@ func (s *shownRun) lapses() []*account.Lapse {
 		func(l *account.Lapse) bool { return l == nil }) // figures.json may be damaged
 }
 
+// nodeFor returns the node for whose side the table counts a call.
+func (s *shownRun) nodeFor(o *model.Operation) string {
+	if s.places == nil {
+		s.places = history.PlacesOf(history.Input{Run: s.Run, Plan: s.plan}.Indexed())
+	}
+	return s.places.NodeFor(o)
+}
+
 // calls returns the operations that the pictures show, by row: the prompt successes, and the calls of the lapses.
 func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	if s.byRow != nil {
@@ -119,10 +128,8 @@ func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	}
 	troubled := map[track][]facts.Span{}
 	for _, l := range s.lapses() {
-		for _, node := range l.Nodes {
-			if key := (track{l.Row, node}); l.Place == account.AtNode {
-				troubled[key] = append(troubled[key], facts.Span{From: l.Calls.ServedBefore, To: l.To})
-			}
+		if key := (track{l.Row, l.Viewer}); l.Place == account.AtNode && l.IsOfCalls() {
+			troubled[key] = append(troubled[key], l.Span())
 		}
 	}
 	for key, spans := range troubled {
@@ -131,7 +138,7 @@ func (s *shownRun) calls() map[account.Row][]*model.Operation {
 	s.byRow = map[account.Row][]*model.Operation{}
 	for _, o := range s.measured() {
 		row, hasRow := s.design().RowOf(&o.Invoked)
-		isInLapse := len(facts.Took(o).Among(troubled[track{row, history.NodeOf(o)}])) > 0
+		isInLapse := len(facts.Took(o).Among(troubled[track{row, s.nodeFor(o)}])) > 0
 		if hasRow && !facts.FoundNoInstance(o) && (isInLapse || !account.IsTroubled(o) || s.Figures.Account == nil) {
 			s.byRow[row] = append(s.byRow[row], o)
 		}

@@ -179,7 +179,7 @@ func TestIndexHasAGridForEachStudy(t *testing.T) {
 	older := runsWith("n=7 p=a", 1)
 	older[0].Run.Varied.Study = "another"
 	shown, err := indexOf("out", slices.Concat(runsWith("n=3 p=a", 1, 2), runsWith("n=3 p="+odd, 61, growing),
-		runsWith("n=5 p=a", unmeasured, unmeasured), older))
+		runsWith("n=5 p=a", unmeasured, unmeasured), older), false)
 	require.NoError(t, err)
 	require.Len(t, shown.Grids, 2, "runs of another version of the scenario are not mixed in")
 	assert.NotEqual(t, shown.Grids[0].Heading, shown.Grids[1].Heading)

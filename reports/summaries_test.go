@@ -361,7 +361,7 @@ func TestRunsThatWereBrokenOnPurposeStandApart(t *testing.T) {
 		writeFolders(t, filepath.Join(below, "broken"), broken)...)
 	results, err := ReadResults(folders)
 	require.NoError(t, err)
-	page, err := indexOf(below, results, false, false)
+	page, err := indexOf(below, results, false)
 	require.NoError(t, err)
 	require.Len(t, page.Scenarios, 2)
 	require.Equal(t, "calm", page.Scenarios[0].Title)

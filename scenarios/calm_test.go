@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,15 +53,14 @@ func requireNoHarm(t *testing.T, scenario scenarios.Scenario, seed uint64) {
 	for _, v := range verdicts {
 		assert.NotEqual(t, verdict.Violated, v.Outcome, "%s %v", v, v.Evidence)
 	}
-	for _, o := range figures.Operations {
-		assert.Zero(t, o.Failed+o.Unknown, o.Kind)
+	assert.Empty(t, figures.Account.Harms)
+	for _, f := range figures.Values {
+		assert.False(t, strings.HasSuffix(f.Name, "_refused_count") && f.Value > 0, f.Name)
 	}
-	assert.Nil(t, figures.Paths.Subscribers)
-	assert.Empty(t, figures.Account.Outages)
 	for _, column := range figures.Paths.Columns() {
 		for _, cell := range column.Cells {
 			assert.Equal(t, cell.Calls(), cell.Prompt, cell.Row)
-			assert.Nil(t, cell.Flawed, cell.Row)
+			assert.Empty(t, cell.Flaws, cell.Row)
 		}
 	}
 	history, err := folder.ReadHistory()

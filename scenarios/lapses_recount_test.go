@@ -88,7 +88,7 @@ func (r *records) recountLists(t *testing.T, lapses []*account.Lapse) {
 		assert.True(t, slices.ContainsFunc(stretches, func(s wrongStretch) bool {
 			isOfInstance := s.id.service == l.Listing.Service && s.id.key.String() == l.Listing.Instance
 			// muster divides old values by the first write that they lack.
-			hasStart := l.From >= s.from-onePoll && (l.Kind == account.Stale || l.From <= s.from+onePoll)
+			hasStart := l.From >= s.from-onePoll && (l.Kind == account.Stale || l.To-l.Length() <= s.from+onePoll)
 			return isOfInstance && isSame(l, s) && hasStart && l.To <= s.to+onePoll
 		}), "%s: the history lacks %+v", r.Folder, *l)
 	}
@@ -99,7 +99,7 @@ func (r *records) recountLists(t *testing.T, lapses []*account.Lapse) {
 		var spans []facts.Span
 		for _, l := range lapses {
 			if isSame(l, s) {
-				spans = append(spans, l.Span())
+				spans = append(spans, facts.Span{From: l.To - l.Length(), To: l.To})
 			}
 		}
 		covered := facts.TotalLength(facts.Span{From: s.from, To: s.to}.Within(facts.Joined(spans)))

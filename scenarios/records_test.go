@@ -65,7 +65,8 @@ func readRecords(t *testing.T, folder run.Folder) *records {
 	for i, e := range all {
 		next := func(call model.Call) time.Duration {
 			for _, later := range all[i+1:] {
-				if later.Client == e.Client && later.Call == call {
+				isOfService := call != model.Pushed || later.Service == e.Service
+				if later.Client == e.Client && later.Call == call && isOfService {
 					return later.T
 				}
 			}

@@ -102,13 +102,13 @@ func readPage(t *testing.T, path string) string {
 }
 
 var (
-	markup = regexp.MustCompile(`(?s)<style>.*?</style>|<script>.*?</script>|<[^>]*>`)
-	link   = regexp.MustCompile(`<a class="lapse" href="[^"#]*#timeline\?([^"]*)">(.*?)</a>`)
+	pageMarkup = regexp.MustCompile(`(?s)<style>.*?</style>|<script>.*?</script>|<[^>]*>`)
+	link       = regexp.MustCompile(`<a class="lapse" href="[^"#]*#timeline\?([^"]*)">(.*?)</a>`)
 	// timeFigure matches a time, also across the end of a line.
 	timeFigure = regexp.MustCompile(`\b(\d+(?:\.\d+)?)\s+(m?s)\b`)
 )
 
-func textOf(page string) string { return markup.ReplaceAllString(page, " ") }
+func textOf(page string) string { return pageMarkup.ReplaceAllString(page, " ") }
 
 func timesIn(text string) (all []string) {
 	for _, found := range timeFigure.FindAllStringSubmatch(text, -1) {
@@ -146,8 +146,12 @@ func (v views) checkLinks(page string) (texts []string) {
 			continue
 		}
 		own := v.timesOf(period, query["viewer"], query.Get("address"))
+		said := timesIn(text)
+		if strings.HasPrefix(text, "Your objective") { // its limit, a range and a timer follow
+			said = said[:1]
+		}
 		if assert.NotEmpty(v, own, "%s leads to no lapse: %v", text, query) {
-			assert.Subset(v, append(formats(own...), v.limits()...), timesIn(text), "%s: %v", text, query)
+			assert.Subset(v, formats(own...), said, "%s: %v", text, query)
 		}
 	}
 	return texts
@@ -208,7 +212,7 @@ func (v views) limits() (all []string) {
 // checkTimes checks that each time in a view is one of a checked link, of a fault or a column, or of an impact.
 func (v views) checkTimes(name, text string, linked []string) {
 	table := v.Figures.Paths
-	known := slices.Concat(timesIn(strings.Join(linked, "\n")), v.limits(), formats(v.Run.Lasted))
+	known := slices.Concat(timesIn(strings.Join(linked, "\n")), v.limits(), formats(v.Result.Run.Lasted))
 	for _, f := range slices.Concat(table.Faults, table.OtherFaults) {
 		known = append(known, timesIn(f.Sentence)...)
 	}
@@ -237,7 +241,7 @@ func (v views) checkTimes(name, text string, linked []string) {
 	for _, o := range v.Omitted {
 		known = append(known, timesIn(o.What+" "+o.Why)...)
 	}
-	known = append(known, timesIn(v.Run.Claim)...)
+	known = append(known, timesIn(v.Result.Run.Claim)...)
 	for _, found := range timesIn(text) {
 		assert.Contains(v, known, found, "the %s has another time:\n%s", name, strings.Join(strings.Fields(text), " "))
 	}

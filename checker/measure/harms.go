@@ -37,7 +37,11 @@ func isHarm(l *account.Lapse) bool {
 
 // sortOf returns a key that the lapses of one harm share.
 func sortOf(l *account.Lapse) string {
-	return fmt.Sprint(l.Path, l.Kind, l.Place, l.Standing, l.Reason, l.Tolerance, l.Misses, l.ToTheEnd, l.Listing.IsPinned)
+	place := l.Place
+	if place == account.AtConsumer && !l.IsOfCalls() { // its list follows those of the nodes
+		place = account.AtNode
+	}
+	return fmt.Sprint(l.Path, l.Kind, place, l.Standing, l.Reason, l.Tolerance, l.Misses, l.ToTheEnd, l.Listing.IsPinned)
 }
 
 // part is a harm that may still grow.

@@ -185,8 +185,8 @@ func impactsOf(in history.Input) (all []*measurement) {
 	return all
 }
 
-// markMisses notes in each lapse which objectives it misses. A lapse that shares calls or lists with such a lapse is the
-// same event, and misses them too.
+// markMisses notes in each lapse which objectives it misses. A node's lapse that shares calls with such a lapse is the
+// same event, and misses them too. So is the lapse of a dead instance that was healthy for too long.
 func markMisses(in history.Input, verdicts []verdict.Verdict) {
 	type track struct {
 		instance
@@ -208,14 +208,14 @@ func markMisses(in history.Input, verdicts []verdict.Verdict) {
 			for _, o := range l.Calls.Troubled {
 				isMissed[o] = true
 			}
-			if key := (track{instanceOf(l), l.Viewer}); !l.IsOfCalls() {
+			if key := (track{instanceOf(l), l.Viewer}); l.Kind == account.DeadHealthy {
 				spans[key] = append(spans[key], l.Span())
 			}
 		}
 		for _, l := range where(lapse.All(in), isHarm) {
 			overlaps := func(s facts.Span) bool { return s.Clipped(l.Span()).Length() > 0 }
 			sharesCall := slices.ContainsFunc(l.Calls.Troubled, func(o *model.Operation) bool { return isMissed[o] })
-			sharesList := slices.ContainsFunc(spans[track{instanceOf(l), l.Viewer}], overlaps)
+			sharesList := l.Kind == account.Dead && slices.ContainsFunc(spans[track{instanceOf(l), l.Viewer}], overlaps)
 			if (sharesCall || sharesList) && !slices.Contains(l.Misses, string(v.Property)) {
 				l.Misses = append(l.Misses, string(v.Property))
 			}

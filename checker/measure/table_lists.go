@@ -13,13 +13,13 @@ import (
 
 // This file fills the cells of lists. A subscriber is on the side of the node from which it has its list.
 
-// hasSubscribers reports whether a subscriber of a path held a list from a column's nodes.
-func (t *tabulator) hasSubscribers(path account.Path, c account.Column) bool {
+// hasSubscribers reports whether a subscriber held a list from a column's nodes.
+func (t *tabulator) hasSubscribers(c account.Column) bool {
 	return slices.ContainsFunc(t.in.Subscriptions(), func(s *history.Subscription) bool {
 		for n, push := range s.Pushes {
 			held := facts.Span{From: push.Answered, To: s.Until(n)}.Clipped(c.Span())
 			if held.Length() > facts.Noticeable && slices.Contains(c.Nodes, push.Sender) {
-				return t.in.Design().PathOf(s.Ephemeral) == path
+				return true
 			}
 		}
 		return false
@@ -47,18 +47,19 @@ func (t *tabulator) addFlaws(cell *account.Cell, c account.Column, isAfter bool)
 	}
 	rank := func(l *account.Lapse) int {
 		stays := l.ToTheEnd && !l.IsExpiry() && c.To == t.in.End()
-		return slices.Index([]bool{stays, !l.IsExpiry() && !l.Listing.IsPinned, !l.IsExpiry(), true}, true)
+		isOfLoad := !l.Listing.IsPinned
+		return slices.Index([]bool{stays && isOfLoad, stays, !l.IsExpiry() && isOfLoad, !l.IsExpiry(), true}, true)
 	}
 	worst := slices.MinFunc(lapses, func(a, b *account.Lapse) int { return cmp.Or(rank(a)-rank(b), account.ByLength(b, a)) })
 	shown := []*account.Lapse{worst}
-	if other := longest(where(lapses, func(l *account.Lapse) bool { return !l.Listing.IsPinned })); other != nil &&
-		other.Length() > worst.Length() && other.Kind != worst.Kind {
+	other := longest(where(lapses, func(l *account.Lapse) bool { return !l.Listing.IsPinned && l.Kind != worst.Kind }))
+	if other != nil && 2*other.Length() >= worst.Length() {
 		shown = append(shown, other)
 	}
 	for _, one := range shown {
 		f, instances := account.Flawed{Worst: *detached(one)}, map[instance]bool{}
 		for _, l := range lapses {
-			if l.Kind == one.Kind && rank(l) == rank(one) && l.Listing.IsPinned == one.Listing.IsPinned {
+			if l.Kind == one.Kind && rank(l) == rank(one) {
 				f.Viewers = append(f.Viewers, l.Viewer)
 				instances[instanceOf(l)] = true
 				t.isShown[l] = t.isShown[l] || l.Span().Overlaps(one.Span())

@@ -302,6 +302,7 @@ func flawCell(f account.Flawed) Cell {
 	}
 	if l.Listing.IsPinned {
 		times += " (" + ofPinned + ")"
+		shown.gist = "some " + flaw + " (" + ofPinned + ") for"
 	}
 	return shown.inFull("%s %s", instances, times).orElse("%s %s", few, times).of(l)
 }

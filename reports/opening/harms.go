@@ -175,11 +175,17 @@ func WhatOf(h account.Harm) string {
 	if h.Worst.Listing.IsPinned {
 		subject += " " + ofPinned
 	}
+	if h.Length > h.To-h.From { // only a dead instance counts from before its lapse
+		return fmt.Sprintf("%s %s listed again, up to %s after dying or deregistering", subject, words.Were(h.Count), length)
+	}
 	return fmt.Sprintf("%s %s %s for up to %s", subject, words.Were(h.Count), flawWords[h.Kind].state, length)
 }
 
-// KindOf names the kind of a harm with its path: "Raft calls stopped", "live instances missing in Distro".
+// KindOf names the kind of a harm with its path: "Raft writes stopped", "live instances missing in Distro".
 func KindOf(h account.Harm) string {
+	if h.Kind == account.Stopped {
+		return strings.TrimSpace(h.Path.Name() + " " + strings.Join(stoppedNouns(h), "s, ") + "s stopped")
+	}
 	if h.Worst.IsOfCalls() {
 		return strings.TrimSpace(h.Path.Name() + " calls " + string(h.Kind))
 	}

@@ -47,9 +47,11 @@ func OverSeeds(runs []Run) (over Table) {
 	over.Caption = captionOverSeeds(tables)
 	over.Head = headOverSeeds(tables)
 	samples := map[account.Row][][]Cell{}
+	isNeeded := map[account.Row]bool{}
 	over.Also = worstOverSeeds(runs)
 	for i, t := range tables {
-		for _, row := range Of(run.Run{}, t, nil, 0).In(runs[i].Page).Rows {
+		for _, row := range withAllRows(run.Run{}, t, nil, 0).In(runs[i].Page).Rows {
+			isNeeded[row.key] = isNeeded[row.key] || !row.isRedundant
 			if samples[row.key] == nil {
 				samples[row.key] = make([][]Cell, len(over.Head))
 				over.Rows = append(over.Rows, row)
@@ -61,6 +63,7 @@ func OverSeeds(runs []Run) (over Table) {
 			}
 		}
 	}
+	over.Rows = slices.DeleteFunc(over.Rows, func(row Row) bool { return !isNeeded[row.key] })
 	slices.SortStableFunc(over.Rows, func(a, b Row) int { return cmp.Compare(placeOf(a.key), placeOf(b.key)) })
 	for i, row := range over.Rows {
 		over.Rows[i].Cells = nil
@@ -151,7 +154,7 @@ func worstByColumn(t *account.Table, row Row, head []string) []Cell {
 func medianAndWorst(cells []Cell, row Row) Cell {
 	switch {
 	case len(cells) > 0:
-	case row.key.Use == "", row.key == account.RequestsRow:
+	case row.key.Use == "", row.key.Use == account.Subscribers, row.key == account.RequestsRow:
 		return Cell{}
 	default:
 		return plain(unknown, "no calls")

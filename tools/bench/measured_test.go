@@ -4,13 +4,18 @@ import (
 	"encoding/json"
 	"flag"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"muster/checker"
+	"muster/checker/account"
+	"muster/checker/facts"
+	"muster/checker/history"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/internal/runner"
@@ -215,21 +220,33 @@ func impact(name verdict.Property) figure {
 	}
 }
 
-// expiry is a time of the silent instance, at the node that pick chooses. Its owner is the first to show each change.
-func expiry(pick func([]float64) float64, milliseconds func(measure.ExpiryFigures) *float64) figure {
+// expiry is the time from the silent instance's last heartbeat until a list shows a change, at the node that pick
+// chooses. Its owner is the first to show each change. Nacos was measured in the same way.
+func expiry(pick func([]float64) float64, shows func(*model.Instance) bool) figure {
 	return func(t *testing.T, r timedRun) float64 {
-		require.Len(t, r.figures.Expiries, 3, "each node expires the instance")
-		var values []float64
-		for _, e := range r.figures.Expiries {
-			require.NotNil(t, milliseconds(e), e.Node)
-			values = append(values, *milliseconds(e)/1000)
+		var heard time.Duration
+		var silent model.Record
+		seen := map[string]float64{}
+		for op := range model.WithRepeats(r.operations(t)) {
+			switch node := op.Invoked.Node; {
+			case op.Completed.Phase != model.OK:
+			case op.Invoked.Call == model.Heartbeat && op.Invoked.Client == "e1":
+				heard, silent = op.Completed.T, op.Invoked
+				clear(seen)
+			case op.Invoked.Call == model.Observe && op.Invoked.Service == silent.Service && seen[node] == 0:
+				list := facts.View{Listed: op.Completed.Instances}
+				if shows(list.Entry(history.InCluster(*silent.Instance).Key())) {
+					seen[node] = (op.Completed.T - heard).Seconds()
+				}
+			}
 		}
-		return pick(values)
+		require.Len(t, seen, 3, "each node expires the instance")
+		return pick(slices.Collect(maps.Values(seen)))
 	}
 }
 
-func unhealthy(e measure.ExpiryFigures) *float64 { return e.Unhealthy }
-func removed(e measure.ExpiryFigures) *float64   { return e.Removed }
+func unhealthy(listed *model.Instance) bool { return listed != nil && !listed.Healthy }
+func removed(listed *model.Instance) bool   { return listed == nil }
 
 // memberDown is the time from the first fault until the other nodes log that its target is DOWN, on average.
 func memberDown(t *testing.T, r timedRun) float64 {
@@ -246,18 +263,24 @@ func memberDown(t *testing.T, r timedRun) float64 {
 	return stats.Median(times)
 }
 
-// maxUnhealthy is the largest number of live instances that one node listed as unhealthy.
-func maxUnhealthy(_ *testing.T, r timedRun) (count float64) {
-	for _, wrong := range r.figures.WrongLists {
-		if wrong.Flaw == "unhealthy" {
-			count = max(count, float64(wrong.Instances))
-		}
+// maxUnhealthy is the largest number of instances that one list showed as unhealthy.
+func maxUnhealthy(t *testing.T, r timedRun) (count float64) {
+	for _, op := range r.operations(t) {
+		count = max(count, float64(len(slices.DeleteFunc(slices.Clone(op.Completed.Instances), isHealthy))))
 	}
 	return count
 }
 
 // nodesLacking counts the nodes that failed to list a live instance.
-func nodesLacking(_ *testing.T, r timedRun) float64 { return float64(len(r.figures.Missing)) }
+func nodesLacking(_ *testing.T, r timedRun) float64 {
+	nodes := map[string]bool{}
+	for _, l := range r.figures.Account.Lapses {
+		if l.Kind == account.Missing && l.Listing.IsLate {
+			nodes[l.Viewer] = true
+		}
+	}
+	return float64(len(nodes))
+}
 
 // refusedButListed counts the persistent registrations that were not acknowledged, but are in the last list.
 func refusedButListed(t *testing.T, r timedRun) (count float64) {

@@ -226,7 +226,9 @@ func (f *callFollower) startOf(l *account.Lapse, calls []*model.Operation) time.
 		}
 		// Calls that were open when the fault came fail too. A call that was served after it shows that it stopped
 		// nothing.
-		if fault >= l.From || len(facts.InvokedDuring(calls, facts.Span{From: fault, To: l.From - 1})) == 0 {
+		between := facts.InvokedDuring(calls, facts.Span{From: fault, To: l.From})
+		isOther := func(o *model.Operation) bool { return o.Invoked.T < l.From || !account.IsTroubled(o) }
+		if fault >= l.From || !slices.ContainsFunc(between, isOther) {
 			return fault
 		}
 	}
