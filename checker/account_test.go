@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,9 +46,66 @@ func valuesOf(figures measure.Figures) map[string]float64 {
 	return all
 }
 
+func TestWhatNoObjectiveMayMiss(t *testing.T) {
+	a := instance(1, "1")
+	live := func() *sketch { return ephemeralSketch(60).registers("e1", a, 1, 1.1).heartbeats("e1", a, 2, 59) }
+	for name, c := range map[string]struct {
+		sketch *sketch
+		figure Property
+		want   string
+	}{
+		"only the leader's answer is empty": {
+			live().allObserve(2, 60, a).reads("e2", "n1", model.ReadLinearizable, 30.1, 30.2), "empty_lists", "1",
+		},
+		"one answer is slow": {
+			live().observes("n1", 2, 10, a).observes("n1", 10, 50).observes("n1", 50, 60, a).
+				reads("e2", "n1", model.ReadLocal, 30.1, 37), "live_missing", "40.0 s",
+		},
+		"a client dies just before the end": {
+			live().event("e1", model.ClientSilent, 57.5).allObserve(2, 60, a), "dead_healthy", "at least 2.0 s",
+		},
+		"a deregistered instance comes back": {
+			ephemeralSketch(60).registers("e1", a, 1, 1.1).deregisters("e1", a, 9, 9.1).observes("n1", 2, 9, a).
+				observes("n1", 9.5, 20).observes("n1", 20, 50, a).observes("n1", 50, 60), "change_delay", "30.0 s",
+		},
+	} {
+		assert.Equal(t, c.want, c.sketch.impacts()[c.figure], name)
+	}
+}
+
+func TestSubscribersHaveObjectivesOfTheirOwn(t *testing.T) {
+	a := instance(1, "1")
+	for limit, want := range map[time.Duration]Outcome{5: Violated, 10: Holds} {
+		s := ephemeralSketch(60).registers("e1", a, 9, 10).observes("n1", 2, 40).observes("n1", 40, 60, a).
+			receives("s1", 2).receives("s1", 18, a)
+		limits := measure.Objectives{ChangeDelay: new(limit * time.Second)}
+		s.in.ZoneObjectives = []measure.ZoneObjectives{{Zone: measure.Subscribers, Limits: limits}}
+		verdicts, figures := s.accounted(t)
+		v := verdictOn(t, verdicts, "change_delay@subscribers")
+		assert.Equal(t, want, v.Outcome, v.Reason)
+		assert.Contains(t, v.Reason, "8.0 s, for a limit")
+		harms := fmt.Sprint(opening.Of(s.in.Run, figures.Paths, figures.Account, 8).Also)
+		assert.Equal(t, want == Violated, strings.Contains(harms, "(misses your objective change_delay@sub"), harms)
+		assert.Contains(t, tableOf(s), "subscribers | 1 missing instance for up to 8.0 s at s1")
+	}
+}
+
+func TestAViewerThatIsStuckHasNotRecovered(t *testing.T) {
+	stuck := Incident{Kind: Stuck, Viewers: []string{"n1", "n2"}, From: at(80), To: at(120)}
+	stuck.Properties = []Property{NoLoss}
+	late := func(node string) Incident {
+		return Incident{Kind: Late, Viewers: []string{node}, From: at(90), To: at(110), Properties: []Property{Spread}}
+	}
+	all := Incidents([]Verdict{{Incidents: []Incident{stuck, late("n1"), late("n3")}}})
+	require.Len(t, all, 2)
+	assert.Equal(t, []Property{NoLoss, Spread}, all[0].Properties)
+	assert.Equal(t, []string{"n3"}, all[1].Viewers)
+}
+
 // callLapses returns the stored lapses of calls.
 func callLapses(figures measure.Figures) []*account.Lapse {
-	return slices.DeleteFunc(slices.Clone(figures.Account.Lapses), func(l *account.Lapse) bool { return !l.IsOfCalls() })
+	isOfLists := func(l *account.Lapse) bool { return !l.IsOfCalls() }
+	return slices.DeleteFunc(slices.Clone(figures.Account.Lapses), isOfLists)
 }
 
 // window is a period in milliseconds.
@@ -57,7 +115,8 @@ type window [2]int64
 func (s *sketch) windowsAt(place account.Place) (all []window) {
 	for _, l := range callLapses(Measure(s.input())) {
 		if l.Place == place {
-			all = append(all, window{l.From.Round(time.Millisecond).Milliseconds(), l.To.Round(time.Millisecond).Milliseconds()})
+			from, to := l.From.Round(time.Millisecond), l.To.Round(time.Millisecond)
+			all = append(all, window{from.Milliseconds(), to.Milliseconds()})
 		}
 	}
 	return all
@@ -328,8 +387,8 @@ func TestWhichHarmsOverlapWrongClocks(t *testing.T) {
 	failsAt40 := func() *sketch {
 		return persistentSketch().acceptsWrites("n2", 1, 40).failsWrites("n2", 40, 42).acceptsWrites("n2", 42, 99)
 	}
-	assert.Regexp(t, `1 event overlaps .* Raft at n2: 4 writes failed over 2.1 s, from 40.0 s`,
+	assert.Regexp(t, `1 event overlaps .* Raft at n2: 4 writes failed within 2.1 s, from 40.0 s`,
 		clocks(failsAt40().fault(run.KindClockFreeze, 10, 90)))
-	assert.Contains(t, clocks(failsAt40().fault(run.KindClockFreeze, 10, 30)), "no call failed")
+	assert.Contains(t, clocks(failsAt40().fault(run.KindClockFreeze, 10, 30)), "no call in the table failed")
 	assert.Equal(t, "[]", clocks(failsAt40()))
 }

@@ -217,8 +217,10 @@ func TestFiguresCountASubscriberOnlyWhileItIsThere(t *testing.T) {
 		{"it catches up after a pause", stopped(run.KindPause, 90, 150).pushed("s1", 150, bystander), 0, 0, ""},
 		{"it does not", stopped(run.KindPause, 90, 150), 50, 0, "to the end"},
 		{"a short pause", stopped(run.KindPause, 120, 124), 91, 20, "to the end"},
-		{"it leaves behind", script().event("s1", model.ClientSilent, 120), 15, 20, "to 120.0 s ("},
-		{"just before the end", script().event("s1", model.ClientSilent, 198), 93, 98, "to 198.0 s ("},
+		{"it leaves behind", script().event("s1", model.ClientSilent, 120), 15, 20,
+			"missing instance for up to 20 s at s1\n"},
+		{"just before the end", script().event("s1", model.ClientSilent, 198), 93, 98,
+			"missing instance for up to 98 s at s1\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			values := c.sketch.values()

@@ -26,17 +26,18 @@
 //	lapse                      [=======================================]
 //	cases                                                           x  x
 //
-// The lapse is what a client suffered: n3 was stale from the write on. The cases are the lists that no epoch allows, and
-// that no tolerance excuses. They violate a property, and give the lapse its standing: late here, stuck if n3 had never
-// caught up, and wrong if no delay could explain them. A lapse without cases is allowed, and says why. A case outside
-// all lapses, such as an early expiry, becomes one. Calls are judged in the same way, by whether their node had to serve.
+// The lapse is what a client suffered: n3 was stale from the write on. The cases are the lists that no epoch allows,
+// and that no tolerance excuses. They violate a property, and give the lapse its standing: late here, stuck if n3 had
+// never caught up, and wrong if no delay could explain them. A lapse without cases is allowed, and says why. A case
+// outside all lapses, such as an early expiry, becomes one. Calls are judged in the same way, by whether their node had
+// to serve.
 //
 //	history -> tracks -> lapses ----> harms, table, objectives, figures for comparisons -> screen -> page
 //	              `----> cases -^
 //	                       `--------> verdicts and their incidents
 //
-// Package measure selects from the lapses, and only counts calls besides. Linearizability, the stores, the comparison of
-// two viewers (internal/compare) and the checks inside the servers do not use tracks.
+// Package measure selects from the lapses, and only counts calls besides. Linearizability, the stores, the comparison
+// of two viewers (internal/compare) and the checks inside the servers do not use tracks.
 //
 // # Where to change what
 //
@@ -47,7 +48,7 @@
 //	linearizability, checked with porcupine      checker/internal/linear/linearizable.go
 //	a default bound, such as that of converge    checker/history/bounds.go
 //	a tolerance                                  checker/internal/tolerance/table.go
-//	where a lapse begins and ends                checker/internal/lapse/calls.go and lists.go
+//	where a lapse begins and ends                checker/internal/lapse/doc.go
 //	whether it is wrong, stuck or late           checker/internal/incident
 //	a figure for objectives                      checker/measure/impacts.go
 //	the key that sets its limit                  checker/measure/objectives.go

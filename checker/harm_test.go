@@ -88,11 +88,11 @@ func TestWhatClientsSuffered(t *testing.T) {
 		},
 		"a spare that does not answer once it is added": {
 			silent("n3").hasSpare(run.Injection{At: at(30), Kind: run.KindAddNode, Machines: []string{"n3"}}),
-			"Distro at n3: 30 lists failed over 29 s, from 30.0 s to the end (not allowed).",
+			"Distro at n3: 30 lists failed within 29 s, from 30.0 s to the end (not allowed).",
 		},
 		"a member that never answers": {
 			silent("n2").hasSpare(),
-			"Distro at n2: 58 lists failed over 57 s, from 2.0 s to the end (not allowed).",
+			"Distro at n2: 58 lists failed within 57 s, from 2.0 s to the end (not allowed).",
 		},
 		"clients that were paused": {
 			paused,
@@ -133,19 +133,19 @@ func TestWhatClientsSuffered(t *testing.T) {
 		"an outage that only polls show": {
 			ephemeralSketch(60).allObserve(2, 20).observes("n1", 20, 60).rejectsPolls("n2", 20, 30, 0.5).observes("n2",
 				30, 60),
-			"Distro at n2: 20 lists failed over 10 s, from 20.0 s to 30.0 s",
+			"Distro at n2: 20 lists failed within 10 s, from 20.0 s to 30.0 s",
 		},
 		"an outage of all nodes": {
 			ephemeralSketch(60).rejectsPolls("n1", 20, 30, 1).rejectsPolls("n2", 20, 30, 1).allObserve(30, 60),
-			"Distro at n1, n2: 20 lists failed over 10 s, from 20.0 s to 30.0 s",
+			"Distro at n1, n2: 20 lists failed within 10 s, from 20.0 s to 30.0 s",
 		},
 		"hardly any calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 22, 1).observes("n2", 22, 60),
-			"Distro at n2: 2 lists failed over 2.0 s, from 20.0 s to 22.0 s",
+			"Distro at n2: 2 lists failed within 2.0 s, from 20.0 s to 22.0 s",
 		},
 		"a burst of failures, and then no calls": {
 			ephemeralSketch(60).observes("n1", 2, 60).rejectsPolls("n2", 20, 20.1, 0.01).observes("n2", 24, 60),
-			"Distro at n2: 10 lists failed over 0.1 s, from 20.0 s to 20.1 s",
+			"Distro at n2: 10 lists failed within 0.1 s, from 20.0 s to 20.1 s",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

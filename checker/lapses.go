@@ -28,7 +28,8 @@ func settle(in history.Input, verdicts []verdict.Verdict) {
 		if v.Property != verdict.Available {
 			continue
 		}
-		if verdicts[i].Unjudged = lapse.Unjudged(in); verdicts[i].Unjudged != "" {
+		verdicts[i].Unjudged = lapse.Unjudged(in)
+		if verdicts[i].Unjudged != "" && v.Outcome != verdict.Undecided { // that reason ends with its advice
 			verdicts[i].Reason += "; not checked: " + verdicts[i].Unjudged
 		}
 	}

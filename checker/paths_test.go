@@ -100,7 +100,7 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 		},
 		"a relapse is no recovery": {
 			failedOver().failsWrites("n3", 20, 21).acceptsWrites("n3", 21, 22),
-			"writes | 6 of 44 failed, over 11 s",
+			"writes | 6 of 44 failed within 11 s",
 		},
 		"all faults in force": {
 			failedOver().fault(run.KindClockFreeze, 20, 0), "from 10.0 s to 30.0 s. From 20.0 s until the end",
@@ -169,9 +169,9 @@ func TestTheTableSaysWhatEachSideDid(t *testing.T) {
 			"Raft for the clients: no write succeeded for 3.1 s, from 40.0 s to 43.1 s",
 		},
 		"a period ends with any fault, and the last column follows the last one": {
-			persistentSketch().onLinks(run.KindSlowLink, 10, 35, "n1", "n2", "n3").fault(run.KindPause, 11, 12).on("n3").
-				failsWrites("n1", 10, 35).acceptsWrites("n1", 35, 60),
-			"3 periods with faults, from 12.0 s to 35.0 s.\nall nodes | from 35.0 s on\n",
+			persistentSketch().onLinks(run.KindSlowLink, 10, 35, "n1", "n2", "n3").fault(run.KindPause, 11, 12).
+				on("n3").failsWrites("n1", 10, 35).acceptsWrites("n1", 35, 60),
+			"3 periods with faults, from 12.0 s to 35.0 s.\nn1 | n2, n3 | from 35.0 s on\n",
 		},
 		"an election counts from the fault": {
 			persistentSketch().leadsTerm("n1", 0.5, 2).fault(run.KindSlowDisk, 20, 30).becomes(21, "n1", "follower").

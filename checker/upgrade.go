@@ -28,7 +28,7 @@ var redefined = map[int][]string{
 	4: {"*_ok_count", "*_refused_count", "*_latency_*", "push_delay_*", "*_instance_seconds", "convergence_ms"},
 	// Each figure followed the calls or the lists by its own rules, and an instance was dead from its last heartbeat.
 	5: {
-		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms", "*_refused_count", "convergence_ms",
+		"*_unavailable_*", "silent_nodes_ms", "probe_outage_*", "failover_ms", "store_*", "convergence_ms",
 		"push_delay_*", "*_instance_seconds", "expiry_*", "request_*",
 	},
 }

@@ -100,7 +100,8 @@ func indexOf(out string, results []Result, isRunning bool) (p indexPage, _ error
 		rows = append(rows, g.matrixRow(linkOf))
 		inOrder = append(inOrder, g.results...)
 		p.Scenarios = append(p.Scenarios, indexScenario{
-			Title: g.title(), Claim: g.claim, Anchor: anchor(g.title()), Seeds: g.seedCells(linkOf), Table: g.table(linkOf),
+			Title: g.title(), Claim: g.claim, Anchor: anchor(g.title()),
+			Seeds: g.seedCells(linkOf), Table: g.table(linkOf),
 		})
 	}
 	grids, unreviewed := gridsOf(inOrder, linkOf)

@@ -64,7 +64,9 @@ func (g group) table(linkOf func(Result) string) opening.Table {
 	var runs []opening.Run
 	for _, r := range g.results {
 		figures := r.withFigures().Figures
-		runs = append(runs, opening.Run{Seed: r.Seed(), Page: linkOf(r), Table: figures.Paths, Account: figures.Account})
+		runs = append(runs, opening.Run{
+			Seed: r.Seed(), Page: linkOf(r), Table: figures.Paths, Account: figures.Account,
+		})
 	}
 	return opening.OverSeeds(runs)
 }

@@ -29,11 +29,13 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 	unwatched := back(4)
 	unwatched.Recovery.To = 2 * time.Second
 	for want, cells := range map[string][]account.Cell{
-		"back within 2.0 s, worst 4.0 s\n":           {back(1), back(2), unwatched},
-		"back after 2.0 s, worst 9.0 s\n":            {back(9), back(1), back(2)},
-		"back after 1.0 s \\(2 of 3 runs\\)\n":       {back(1), back(1), {}},
-		"back after 2.0 s; worst: never recovered\n": {back(2), {Failed: 3, Stuck: []*account.Lapse{{Viewer: "n2"}}}, back(1)},
-		"all succeeded; worst: none succeeded\n":     {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
+		"back within 2.0 s, worst 4.0 s\n":     {back(1), back(2), unwatched},
+		"back after 2.0 s, worst 9.0 s\n":      {back(9), back(1), back(2)},
+		"back after 1.0 s \\(2 of 3 runs\\)\n": {back(1), back(1), {}},
+		"back after 2.0 s; worst: never recovered\n": {
+			back(2), {Failed: 3, Stuck: []*account.Lapse{{Viewer: "n2"}}}, back(1),
+		},
+		"all succeeded; worst: none succeeded\n": {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
 	} {
 		var results []Result
 		for _, cell := range cells {
@@ -61,7 +63,9 @@ func TestAnyTableFitsATerminal(t *testing.T) {
 				c.Cells = append(c.Cells, account.Cell{
 					Row: row, Prompt: random.IntN(3), Failed: random.IntN(3), Failing: facts.Span{To: length()},
 					Outage: &account.Lapse{To: length()}, OnlyAt: nodes(), Unconfirmed: nodes(),
-					Flaws: []account.Flawed{{Worst: account.Lapse{Kind: account.Stale, To: length()}, Viewers: nodes()}},
+					Flaws: []account.Flawed{
+						{Worst: account.Lapse{Kind: account.Stale, To: length()}, Viewers: nodes()},
+					},
 				})
 			}
 			table.Sides = append(table.Sides, c)

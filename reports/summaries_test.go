@@ -480,6 +480,6 @@ func TestAScreenLeavesOutOnlyTheLeastHarms(t *testing.T) {
 	screen := strings.Join(strings.Fields(r.firstScreen(false)), " ")
 	require.Equal(t, maxHarms, strings.Count(screen, "Distro at n1: 1 live instance was missing"))
 	require.Contains(t, screen, "for up to 83 s, from 0.0 s to 83.0 s (allowed). "+
-		"The report has 15 other events, among them: dead instances still listed in Distro for 3.0 s; "+
-		"instances stale in Distro for 1.0 s.")
+		"The report has 15 other events, among them: dead instances still listed in Distro for 3.0 s at n1; "+
+		"instances stale in Distro for 1.0 s at n1.")
 }

@@ -45,8 +45,8 @@ func (s *shownRun) render(ctx context.Context, shown runPage) ([]byte, error) {
 	}
 	r := timeline.Run{
 		Timeline: s.timeline, Nodes: s.lanes(), History: s.history, Operations: s.operations(),
-		Verdicts: s.byUrgency(), WrongLists: s.wrongLists(func(*account.Lapse) bool { return true }), Addresses: shown.Addresses,
-		Applications: s.applications,
+		Verdicts: s.byUrgency(), WrongLists: s.wrongLists(func(*account.Lapse) bool { return true }),
+		Addresses: shown.Addresses, Applications: s.applications,
 	}
 	for _, e := range s.events {
 		r.Log = append(r.Log, timeline.Line{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e)})

@@ -303,8 +303,10 @@ func (v views) compareValues() {
 		at := slices.IndexFunc(table.After.Cells, func(c account.Cell) bool {
 			return c.Row == account.Row{Path: account.Distro, Use: account.Lists}
 		})
-		caughtUp := cmp.Or(table.After.Cells[at].CaughtUp, &account.Lapse{To: table.After.From})
-		assert.InDelta(v, (caughtUp.To-table.After.From).Seconds()*1000, f.Value, 0.001)
+		if cell := table.After.Cells[at]; len(cell.Flaws) == 0 {
+			caughtUp := cmp.Or(cell.CaughtUp, &account.Lapse{To: table.After.From})
+			assert.InDelta(v, (caughtUp.To-table.After.From).Seconds()*1000, f.Value, 0.001)
+		}
 	}
 	for _, failover := range v.Figures.Failovers {
 		side := table.Sides[0]

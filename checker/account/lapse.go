@@ -40,8 +40,8 @@ type Lapse struct {
 	Listing Listing `json:"listing,omitzero"`
 
 	Standing Standing `json:"standing"`
-	// Reason is a clause that follows the word "allowed": "because the node had no majority". For a violation, it is the
-	// kind of the incident.
+	// Reason is a clause that follows the word "allowed": "because the node had no majority". For a violation, it is
+	// the kind of the incident.
 	Reason string `json:"reason,omitempty"`
 	// Tolerance names the one that has excused the lapse, if any.
 	Tolerance string `json:"tolerance,omitempty"`
@@ -75,8 +75,8 @@ type Calls struct {
 }
 
 // Listing is the part of a lapse that is about an instance. Such a lapse begins with the write or the death that the
-// lists failed to follow, or with the first wrong list if a right one came in between. It ends with the next right list,
-// or with the last wrong one if nobody looked for a while.
+// lists failed to follow, or with the first wrong list if a right one came in between. It ends with the next right
+// list, or with the last wrong one if nobody looked for a while.
 type Listing struct {
 	Service  model.Service `json:"service"`
 	Instance string        `json:"instance"`
@@ -87,6 +87,10 @@ type Listing struct {
 	IsLate bool          `json:"late,omitempty"`
 	// AwaitsWrite is set if the viewer had not yet shown the write that was acknowledged at Since.
 	AwaitsWrite bool `json:"awaits_write,omitempty"`
+	// IsDeregistered is set for a dead instance that had been deregistered by the last wrong list.
+	IsDeregistered bool `json:"deregistered,omitempty"`
+	// EndsUnseen is set if the lapse ends only because nobody looked any more, or the subscriber left.
+	EndsUnseen bool `json:"ends_unseen,omitempty"`
 	// IsPinned is set for the instances and subscribers of the steady calls. Their clients never change their node.
 	IsPinned bool `json:"pinned,omitempty"`
 
@@ -159,7 +163,7 @@ func (l *Lapse) IsOutage() bool {
 
 // IsExpiry reports whether the lapse is only the time that a registry takes to notice a dead client.
 func (l *Lapse) IsExpiry() bool {
-	return l.Kind == Dead && !l.Listing.IsLate && !l.Listing.AwaitsWrite && !l.IsRejected()
+	return l.Kind == Dead && !l.Listing.IsLate && !l.Listing.IsDeregistered && !l.IsRejected()
 }
 
 // IsRejected reports whether the lapse violates a property or misses an objective.

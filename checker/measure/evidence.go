@@ -30,7 +30,8 @@ func lacksClients(in history.Input, i *measurement, clients []string, noun strin
 	for _, node := range in.FirstMembers() {
 		machine, isKnown := p.Beside[node]
 		isSide := ownZone != "" || isGivenClients(in, p.ZoneOf(node))
-		if isKnown && isSide && i.covers(p.ZoneOf(node), false) && !hasClients[p.SideOf(machine)] && !in.HasApplications() {
+		isCovered := isKnown && isSide && i.covers(p.ZoneOf(node), false)
+		if isCovered && !hasClients[p.SideOf(machine)] && !in.HasApplications() {
 			return conclude.Doubtf(verdict.CauseNothingToJudge, "no client %s made a %s; to decide it, give each "+
 				"side such clients, or limit the objective with zone_objectives", p.ClientsOf(machine), noun)
 		}
@@ -110,8 +111,8 @@ func deathsInEachFault(in history.Input, _ *measurement) conclude.Doubt {
 			}
 		}
 		for _, l := range lists.Lapses {
-			if isDeath := l.Kind == account.Dead && !l.Listing.AwaitsWrite && !l.Listing.IsPinned; isDeath &&
-				l.Span().Holds(during.From) {
+			isDeath := l.Kind == account.Dead && !l.Listing.IsDeregistered && !l.Listing.IsPinned
+			if isDeath && l.Span().Holds(during.From) {
 				hasDeath[owners[instanceOf(l)]] = true
 			}
 		}

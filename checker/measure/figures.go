@@ -35,8 +35,8 @@ type Figures struct {
 	Paths *account.Table `json:"paths,omitempty"`
 	// Account holds the lapses, the harms, and what was not checked or not observed.
 	Account *account.Account `json:"account,omitempty"`
-	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Those of the subscribers and
-	// of each zone follow.
+	// Impacts has an entry for each impact that the run shows, in the order of ImpactNames. Those of the subscribers
+	// and of each zone follow.
 	Impacts []verdict.Impact `json:"impacts,omitempty"`
 	// Values are the figures that are worth comparing between runs, in a fixed order.
 	Values []Figure `json:"values,omitempty"`
@@ -48,8 +48,8 @@ func Measure(in history.Input, verdicts []verdict.Verdict) Figures {
 	lapses := lapse.All(in)
 	t := newTabulator(in, lapses)
 	f := Figures{
-		Format: FiguresFormat, Failovers: failoversOf(in), Living: lapse.OfLists(in).Living, MissedRate: MissedRateOf(in),
-		LostOverrides: lostOverrides(in), Paths: t.table(),
+		Format: FiguresFormat, Failovers: failoversOf(in), Living: lapse.OfLists(in).Living,
+		MissedRate: MissedRateOf(in), LostOverrides: lostOverrides(in), Paths: t.table(),
 	}
 	isWorst := map[*account.Lapse]bool{}
 	for _, i := range impactsOf(in) {
@@ -70,7 +70,8 @@ func Measure(in history.Input, verdicts []verdict.Verdict) Figures {
 	return f
 }
 
-// stored returns Account.Lapses. A partition leaves thousands of instances wrong at a node, which all end with the heal.
+// stored returns Account.Lapses. A partition leaves thousands of instances wrong at a node, which all end with the
+// heal.
 func stored(lapses []*account.Lapse, isShown, isWorst map[*account.Lapse]bool) (kept []*account.Lapse) {
 	coveredUntil := map[string]time.Duration{}
 	for _, l := range lapses {
@@ -117,10 +118,11 @@ func longest(lapses []*account.Lapse) *account.Lapse {
 
 // waitsOf returns Account.Waits.
 func waitsOf(in history.Input) (all []account.Waits) {
+	design := in.Design()
 	for _, kind := range []facts.Kind{facts.EphemeralWrite, facts.EphemeralRead} {
 		isStuck := slices.ContainsFunc(lapse.Unrecovered(in), func(l *account.Lapse) bool { return l.Has(kind) })
-		ofLoad := facts.Selected(callsByKind(in)[kind], func(o *model.Operation) bool {
-			return !model.IsSteady(o.Invoked.Client)
+		ofLoad := facts.Selected(lapse.ByRow(in)[design.RowOfKind(kind)], func(o *model.Operation) bool {
+			return design.AnyKindOf(&o.Invoked) == kind && !model.IsSteady(o.Invoked.Client)
 		})
 		byClient, clients := facts.Grouped(ofLoad, func(o *model.Operation) string { return o.Invoked.Client },
 			strings.Compare)
@@ -143,12 +145,12 @@ func waitsOf(in history.Input) (all []account.Waits) {
 	return all
 }
 
-// callsByKind returns the calls that count, by their kind.
+// callsByKind returns the finished calls, by their kind.
 func callsByKind(in history.Input) map[facts.Kind][]*model.Operation {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) map[facts.Kind][]*model.Operation {
 		design := in.Design()
-		byKind, _ := facts.Grouped(lapse.Counted(in), func(o *model.Operation) facts.Kind {
+		byKind, _ := facts.Grouped(lapse.Finished(in), func(o *model.Operation) facts.Kind {
 			return design.AnyKindOf(&o.Invoked)
 		}, cmp.Compare[facts.Kind])
 		return byKind

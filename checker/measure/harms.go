@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 
 	"muster/checker/account"
 	"muster/checker/facts"
@@ -41,7 +42,8 @@ func sortOf(l *account.Lapse) string {
 	if place == account.AtConsumer && !l.IsOfCalls() { // its list follows those of the nodes
 		place = account.AtNode
 	}
-	return fmt.Sprint(l.Path, l.Kind, place, l.Standing, l.Reason, l.Tolerance, l.Misses, l.ToTheEnd, l.Listing.IsPinned)
+	return fmt.Sprint(l.Path, l.Kind, place, l.Standing, l.Reason, l.Tolerance, l.Misses, l.ToTheEnd,
+		l.Listing.IsPinned)
 }
 
 // part is a harm that may still grow.
@@ -103,7 +105,9 @@ func harmsOf(in history.Input, lapses []*account.Lapse, isShown map[*account.Lap
 
 // liesInStop reports whether an outage of some clients says all that the lapse of a node would.
 func liesInStop(l *account.Lapse, stops []*account.Lapse) bool {
-	return l.IsOfCalls() && slices.ContainsFunc(stops, func(stop *account.Lapse) bool {
+	const lookBack = 64 // more than the rows and sides that can stop at once; keeps the cost linear
+	begun := sort.Search(len(stops), func(i int) bool { return stops[i].From > l.From+lapse.Precision })
+	return l.IsOfCalls() && slices.ContainsFunc(stops[max(0, begun-lookBack):begun], func(stop *account.Lapse) bool {
 		around := facts.Span{From: stop.From - lapse.Precision, To: stop.To + lapse.Precision}
 		isInside := stop.Row == l.Row && around.Holds(l.From) && around.Holds(l.To)
 		isBenign := !l.Standing.IsWorseThan(account.WithinBound)

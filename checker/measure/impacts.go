@@ -198,13 +198,20 @@ func markMisses(in history.Input, verdicts []verdict.Verdict) {
 		}
 		figure, _ := v.Property.Split()
 		i, _ := ImpactKinds[slices.Index(ImpactNames(), figure)].of(in, v.Property)
-		exceeds := func(d time.Duration) bool { return i.Unit == verdict.UnitCount || milliseconds(d) > v.Objective.Limit }
+		exceeds := func(d time.Duration) bool {
+			return i.Unit == verdict.UnitCount || milliseconds(d) > v.Objective.Limit
+		}
 		isMissed, spans := map[*model.Operation]bool{}, map[track][]facts.Span{}
 		for _, o := range i.calls {
 			isMissed[o] = exceeds(facts.Took(o).Length())
 		}
+		mark := func(l *account.Lapse) {
+			if !slices.Contains(l.Misses, string(v.Property)) {
+				l.Misses = append(l.Misses, string(v.Property))
+			}
+		}
 		for _, l := range where(i.lapses, func(l *account.Lapse) bool { return exceeds(l.Length()) }) {
-			l.Misses = append(l.Misses, string(v.Property))
+			mark(l)
 			for _, o := range l.Calls.Troubled {
 				isMissed[o] = true
 			}
@@ -216,8 +223,8 @@ func markMisses(in history.Input, verdicts []verdict.Verdict) {
 			overlaps := func(s facts.Span) bool { return s.Clipped(l.Span()).Length() > 0 }
 			sharesCall := slices.ContainsFunc(l.Calls.Troubled, func(o *model.Operation) bool { return isMissed[o] })
 			sharesList := l.Kind == account.Dead && slices.ContainsFunc(spans[track{instanceOf(l), l.Viewer}], overlaps)
-			if (sharesCall || sharesList) && !slices.Contains(l.Misses, string(v.Property)) {
-				l.Misses = append(l.Misses, string(v.Property))
+			if sharesCall || sharesList {
+				mark(l)
 			}
 		}
 	}

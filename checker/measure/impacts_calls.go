@@ -155,7 +155,7 @@ func failuresOf(noun string, kinds ...facts.Kind) measureFunc {
 		for _, kind := range kinds {
 			for _, o := range i.callsOf(in, kind) {
 				why = conclude.Doubt{}
-				if o.Completed.Phase == model.OK {
+				if account.Succeeded(o) {
 					continue
 				}
 				i.Value++

@@ -46,7 +46,7 @@ func (i *measurement) selectLists(in history.Input, accepts func(*account.Lapse)
 // raiseToLists raises the impact to the lapses that a test accepts. did says what the viewer did with the instance.
 func (i *measurement) raiseToLists(in history.Input, did string, accepts func(*account.Lapse) bool) {
 	for _, l := range i.selectLists(in, accepts) {
-		mayStillGrow := isUnusual(l) || !l.Listing.AwaitsWrite
+		mayStillGrow := isUnusual(l) || !awaitsWrite(l) && !l.Listing.IsDeregistered
 		i.AtLeast = i.AtLeast || l.ToTheEnd && mayStillGrow
 		i.raiseAt(l.Place, func(value float64) float64 { return max(value, milliseconds(l.Length())) })
 		from := l.To - l.Length()
@@ -230,11 +230,12 @@ func emptyLists(in history.Input, i *measurement) conclude.Doubt {
 		}
 	}
 	for _, v := range received {
+		if len(v.Listed) > 0 {
+			continue
+		}
 		around := missing[facts.Place{Service: v.Service, Node: v.Node}]
 		at := slices.IndexFunc(around, func(l *account.Lapse) bool {
-			// An answer from the leader is in no track, and may come before the node's first list.
-			hasBegun := max(l.Listing.Since, l.From-usualDelay) <= v.Asked
-			return len(v.Listed) == 0 && hasBegun && (v.Answered < l.To || v == l.Listing.Last)
+			return l.From <= v.Answered && (v.Answered < l.To || v == l.Listing.Last)
 		})
 		if at < 0 || !i.covers(history.PlacesOf(in).ZoneOf(v.Client), v.Pushed()) {
 			continue
@@ -249,7 +250,6 @@ func emptyLists(in history.Input, i *measurement) conclude.Doubt {
 			i.Timer = timerOf(in, l)
 		}
 	}
-	i.lapses = slices.Compact(i.lapses)
 	return conclude.Doubt{}
 }
 
@@ -268,7 +268,8 @@ func changeDelay(in history.Input, i *measurement) conclude.Doubt {
 	isWrite := func(a facts.Action) bool {
 		return a.Call != model.Heartbeat && a.Acknowledged() && !a.ID.Service.IsSteady()
 	}
-	if !why.Exists() && !slices.ContainsFunc(slices.Concat(in.Record(true).Actions, in.Record(false).Actions), isWrite) {
+	actions := slices.Concat(in.Record(true).Actions, in.Record(false).Actions)
+	if !why.Exists() && !slices.ContainsFunc(actions, isWrite) {
 		return conclude.Doubtf(verdict.CauseNothingToJudge, "no write was acknowledged")
 	}
 	did := "did not show an acknowledged write of"

@@ -43,7 +43,8 @@ func (t *tabulator) callsCell(row account.Row, c account.Column) account.Cell {
 	}
 	lapses := where(t.byRow[row], func(l *account.Lapse) bool {
 		lastsInto := l.Calls.IsOngoing || max(l.To, l.Calls.ServedAfter) > c.From
-		return l.Place == account.AtNode && l.IsOfCalls() && slices.Contains(c.Nodes, l.Viewer) && l.From < c.To && lastsInto
+		isHere := l.Place == account.AtNode && slices.Contains(c.Nodes, l.Viewer)
+		return isHere && l.IsOfCalls() && l.From < c.To && lastsInto
 	})
 	own := where(lapses, func(l *account.Lapse) bool { return len(t.sentTo(l.Calls.Troubled, c.Nodes, c.Span())) > 0 })
 	for _, l := range own {
@@ -56,7 +57,8 @@ func (t *tabulator) callsCell(row account.Row, c account.Column) account.Cell {
 	}
 	cell.Failing = cell.Failing.Clipped(facts.Span{From: min(c.From, cell.Failing.To), To: c.To})
 	cell.Recovery = detached(recovery(lapses, facts.Selected(calls, account.IsTroubled), c))
-	cell.Outage = detached(longest(where(own, func(l *account.Lapse) bool { return l.IsOutage() && l.Calls.Failed > 0 })))
+	outages := where(own, func(l *account.Lapse) bool { return l.IsOutage() && l.Calls.Failed > 0 })
+	cell.Outage = detached(longest(outages))
 	if l := cmp.Or(cell.Recovery, cell.Outage); l != nil && l.From >= c.From {
 		cell.OnlyAt = t.onlyAt(l, own, calls)
 	}
@@ -89,7 +91,8 @@ func recovery(lapses []*account.Lapse, troubled []*model.Operation, c account.Co
 	const someCalls = 3
 	lastTrouble := c.From
 	if len(troubled) > 0 {
-		lastTrouble = max(troubled[len(troubled)-1].Invoked.T-facts.Noticeable, facts.LastEnd(troubled)-facts.LongOutage)
+		lastBegun := troubled[len(troubled)-1].Invoked.T
+		lastTrouble = max(lastBegun-facts.Noticeable, facts.LastEnd(troubled)-facts.LongOutage)
 	}
 	for _, l := range lapses {
 		served := l.Calls.ServedAfter

@@ -40,7 +40,7 @@ func (t *tabulator) addFlaws(cell *account.Cell, c account.Column, isAfter bool)
 	if len(lapses) == 0 {
 		return
 	}
-	late := where(lapses, func(l *account.Lapse) bool { return !l.IsExpiry() })
+	late := where(lapses, isLateFlaw)
 	if isAfter && catchesUp(late, c.From, c.From+t.in.Bounds.Converge) {
 		cell.CaughtUp = detached(slices.MaxFunc(late, func(a, b *account.Lapse) int { return cmp.Compare(a.To, b.To) }))
 		return
@@ -50,7 +50,9 @@ func (t *tabulator) addFlaws(cell *account.Cell, c account.Column, isAfter bool)
 		isOfLoad := !l.Listing.IsPinned
 		return slices.Index([]bool{stays && isOfLoad, stays, !l.IsExpiry() && isOfLoad, !l.IsExpiry(), true}, true)
 	}
-	worst := slices.MinFunc(lapses, func(a, b *account.Lapse) int { return cmp.Or(rank(a)-rank(b), account.ByLength(b, a)) })
+	worst := slices.MinFunc(lapses, func(a, b *account.Lapse) int {
+		return cmp.Or(rank(a)-rank(b), account.ByLength(b, a))
+	})
 	shown := []*account.Lapse{worst}
 	other := longest(where(lapses, func(l *account.Lapse) bool { return !l.Listing.IsPinned && l.Kind != worst.Kind }))
 	if other != nil && 2*other.Length() >= worst.Length() {
@@ -70,9 +72,14 @@ func (t *tabulator) addFlaws(cell *account.Cell, c account.Column, isAfter bool)
 	}
 }
 
+// isLateFlaw reports whether a lapse of lists is a harm, and more than an ordinary expiry.
+func isLateFlaw(l *account.Lapse) bool {
+	return isHarm(l) && slices.Contains(account.Flaws, l.Kind) && !l.IsExpiry()
+}
+
 // catchesUp reports whether some lapses, which are sorted by their start, are the recovery from a fault that ended at a
-// moment: one began before that, all began by a deadline, and all ended.
+// moment: one began before that, all began by a deadline, and a right list ended each.
 func catchesUp(lapses []*account.Lapse, healed, deadline time.Duration) bool {
 	return len(lapses) > 0 && lapses[0].From < healed && lapses[len(lapses)-1].From <= deadline &&
-		!slices.ContainsFunc(lapses, func(l *account.Lapse) bool { return l.ToTheEnd })
+		!slices.ContainsFunc(lapses, func(l *account.Lapse) bool { return l.Listing.EndsUnseen })
 }

@@ -87,7 +87,8 @@ func worstOf(periods []period, lapses []*account.Lapse) period {
 				}
 			}
 		}
-		if cmp.Or(cmp.Compare(outage, worstOutage), cmp.Compare(sum, worstSum), cmp.Compare(p.Length(), worst.Length())) > 0 {
+		byLength := cmp.Compare(p.Length(), worst.Length())
+		if cmp.Or(cmp.Compare(outage, worstOutage), cmp.Compare(sum, worstSum), byLength) > 0 {
 			worst, worstOutage, worstSum = p, outage, sum
 		}
 	}

@@ -39,7 +39,8 @@ func unobservedIn(in history.Input) []account.Unobserved {
 		})
 		byNode, nodes := facts.Grouped(lists, history.NodeOf, strings.Compare)
 		for _, name := range nodes {
-			if !slices.ContainsFunc(byNode[name], func(o *model.Operation) bool { return o.Invoked.Call == model.Observe }) {
+			isObservation := func(o *model.Operation) bool { return o.Invoked.Call == model.Observe }
+			if !slices.ContainsFunc(byNode[name], isObservation) {
 				continue
 			}
 			for _, gap := range gapsBetweenLooks(in, name, byNode[name], longGap) {

@@ -43,7 +43,8 @@ func (v *values) addPercentiles(name string, times []time.Duration, percents ...
 	slices.Sort(times)
 	for _, percent := range percents {
 		if len(times) > 0 {
-			v.addTime(name+"_"+strings.Replace(fmt.Sprint("p", percent), "p100", "max", 1), facts.Percentile(times, percent))
+			suffix := strings.Replace(fmt.Sprint("_p", percent), "p100", "max", 1)
+			v.addTime(name+suffix, facts.Percentile(times, percent))
 		}
 	}
 }
@@ -140,12 +141,13 @@ func (v *values) ofLists(in history.Input, table *account.Table) {
 	if len(in.Record(true).Views)+len(in.Record(false).Views)+len(in.Subscriptions()) == 0 && !in.HasApplications() {
 		return
 	}
-	v.addConvergence(table)
 	lapses := lapse.OfLists(in).Lapses
+	v.addConvergence(table, lapses)
 	expiries := func(kind account.Kind) []*account.Lapse {
 		return where(lapses, func(l *account.Lapse) bool {
 			isOfLoad := l.Place == account.AtNode && !l.Listing.IsPinned && l.Path == in.Design().PathOf(true)
-			return l.Kind == kind && isOfLoad && !l.Listing.AwaitsWrite && !l.ToTheEnd && reach.Of(in).Calm(l.Span())
+			hasExpired := !l.Listing.IsDeregistered && !l.ToTheEnd
+			return l.Kind == kind && isOfLoad && hasExpired && reach.Of(in).Calm(l.Span())
 		})
 	}
 	if dead := expiries(account.Dead); len(dead) > 0 {
@@ -171,22 +173,25 @@ func (v *values) ofLists(in history.Input, table *account.Table) {
 	v.addPercentiles("push_delay", pushes, 50, 100)
 }
 
-// addConvergence adds the time that the table gives for the lists of ephemeral instances to be up to date after the last
-// fault. It adds nothing if they never were.
-func (v *values) addConvergence(table *account.Table) {
-	if table.After == nil {
+// addConvergence adds the time from the last fault until the nodes' lists of ephemeral instances were up to date, as
+// the table's last column has it. It adds nothing if they never were.
+func (v *values) addConvergence(table *account.Table, lapses []*account.Lapse) {
+	row, after := account.Row{Path: table.PathOf(true), Use: account.Lists}, table.After
+	wasListed := func(c account.Cell) bool { return c.Row == row && c.WasServed() }
+	if after == nil || !slices.ContainsFunc(after.Cells, wasListed) {
 		return
 	}
-	for _, cell := range table.After.Cells {
-		hasLateFlaw := len(cell.Flaws) > 0 && !cell.Flaws[0].Worst.IsExpiry()
-		switch {
-		case cell.Row != account.Row{Path: table.PathOf(true), Use: account.Lists} || !cell.WasServed():
-		case cell.CaughtUp != nil:
-			v.addTime("convergence", cell.CaughtUp.To-table.After.From)
-		case !hasLateFlaw:
-			v.addTime("convergence", 0)
+	converged := after.From
+	for _, l := range lapses {
+		if l.Row != row || !slices.Contains(after.Nodes, l.Viewer) || !isLateFlaw(l) {
+			continue
 		}
+		if l.ToTheEnd {
+			return
+		}
+		converged = max(converged, l.To)
 	}
+	v.addTime("convergence", converged-after.From)
 }
 
 func (v *values) ofRequests(r lapse.Requests) {

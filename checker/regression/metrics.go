@@ -60,7 +60,7 @@ var metrics = func() map[string]metric {
 	add("request_latency_p50_ms", "request latency", 0.25, 1, "requests to the consumers take %s")
 	add("request_latency_p99_ms", "request latency", 0, 0, "the slowest 1 %% of requests take %s")
 	add("probe_outage_longest_ms", "outage", 0.5, 1000, "failover takes %s")
-	add("silent_nodes_ms", "outage", 0.25, 2000, "nodes answer nobody for %s")
+	add("silent_nodes_ms", "outage", 0.25, 2000, "nodes answer no polls for %s")
 	addKinds("_unavailable_total_ms", "outage", 0.5, 3000, "CALLS are unavailable for %s")
 	add("probe_outage_nodes_ms", "outage", 0.5, 5000, "individual nodes accept no CALLS for %s")
 	addKinds("_unavailable_nodes_ms", "outage", 1, 10_000, "CALLS fail at individual nodes for %s")
@@ -69,9 +69,9 @@ var metrics = func() map[string]metric {
 	add("missing_instance_seconds", "live", 0.5, 1, "live instances are missing for %s")
 	add("unhealthy_instance_seconds", "live", 0.5, 1, "live instances are listed as unhealthy for %s")
 	add("dead_instance_seconds", "dead", 0.5, 1, "dead instances stay listed for %s")
-	add("stale_instance_seconds", "stale", 0.5, 1, "persistent instances are stale for %s")
-	// This is the time of the last disagreement, however brief. It jumps by many seconds if a poll happens to see an
-	// expiry on its way to the other nodes. The instance-seconds say for how long lists were out of date.
+	add("stale_instance_seconds", "stale", 0.5, 1, "instances are stale for %s")
+	// This is the end of the last late list, so it jumps by many seconds as one instance exceeds its bound. The
+	// instance-seconds say for how long lists were out of date.
 	add("convergence_ms", "convergence", 0, 0, "convergence after the last fault takes %s")
 	addKinds("_latency_p50_ms", "latency", 0.25, 1, "CALLS take %s")
 	addKinds("_refused_count", "outage", 1, 20, "%s CALLS fail")

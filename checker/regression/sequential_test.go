@@ -261,7 +261,8 @@ func TestWhatWouldHaveBeenNoticedIs(t *testing.T) {
 
 func TestBuildsThatBothEndEarlyWereNotCompared(t *testing.T) {
 	var test Sequential
-	early := NewSample(run.Run{Interrupted: "n1 exited"}, nil, measure.Figures{Values: []measure.Figure{{Name: "election_ms"}}})
+	figures := measure.Figures{Values: []measure.Figure{{Name: "election_ms"}}}
+	early := NewSample(run.Run{Interrupted: "n1 exited"}, nil, figures)
 	test.Add("calm", early, early)
 	require.Equal(t, Undecided, test.Outcome())
 	require.Equal(t, []string{"1 case fails on both builds"}, test.Report().Caveats)

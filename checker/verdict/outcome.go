@@ -70,7 +70,7 @@ type Verdict struct {
 	Unchecked string `json:"unchecked,omitempty"`
 	// Cases are what the checker has rejected or excused. They are removed once the run's lapses have their standings.
 	Cases []Case `json:"-"`
-	// Unjudged says which calls failed, and for how long, under a fault for which the system promises nothing. Reason
+	// Unjudged says which calls failed under a fault for which the system promises nothing. Reason
 	// says so, too.
 	Unjudged string `json:"unjudged,omitempty"`
 	// Coverage says how much was judged despite the faults. It is zero for the properties that do not count.

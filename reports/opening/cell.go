@@ -176,7 +176,8 @@ func callsCell(cell account.Cell, c account.Column) Cell {
 	case len(cell.Stuck) > 0:
 		return stuckCell(cell.Stuck)
 	case cell.Calls() > 0 && !cell.WasServed():
-		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", cell.Calls()).during(cell.Failing, c.Nodes...)
+		return plain(stopped, "none succeeded").inFull("0 of %d succeeded", cell.Calls()).
+			during(cell.Failing, c.Nodes...)
 	case len(cell.Stopped) > 0:
 		return plain(stopped, "none succeeded at some nodes").inFull("none succeeded at %s", namesOf(cell.Stopped)).
 			during(cell.Failing, cell.Stopped...)
@@ -241,8 +242,8 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 		counts = plain(impaired, "one failed").inFull("1 of %d failed", total).during(cell.Failing, c.Nodes...)
 	case unserved > 1:
 		counts = timed(impaired, "some failed for", failing).
-			inFull("%d of %d failed, over %s", unserved, total, Length(failing)).
-			orElse("%d/%d failed, over %s", unserved, total, Length(failing)).during(cell.Failing, c.Nodes...)
+			inFull("%d of %d failed within %s", unserved, total, Length(failing)).
+			orElse("%d/%d failed within %s", unserved, total, Length(failing)).during(cell.Failing, c.Nodes...)
 	case cell.Slow > 0 && cell.Slowest != nil:
 		slowest := cell.Slowest.Calls.Slowest
 		counts = timed(impaired, "some took up to", slowest).

@@ -41,7 +41,7 @@ func also(a *account.Account, maximum int) (sentences []Linked) {
 		if h.IsMinor() || slices.ContainsFunc(slices.Concat(inTable, all[:maximum]), isAsLong) {
 			continue
 		}
-		kinds = append(kinds, KindOf(h)+" for "+Length(h.Length))
+		kinds = append(kinds, KindOf(h)+" for "+Length(h.Length)+" at "+PlaceOf(h))
 	}
 	last := "The report has " + words.Plural(len(all)-maximum, "other event", "other events")
 	if len(kinds) > 0 {
@@ -70,7 +70,8 @@ func worstOverSeeds(runs []Run) (sentences []Linked) {
 	slices.SortStableFunc(all, func(a, b ofRun) int { return account.WorstFirst(a.Harm, b.Harm) })
 	for _, h := range all {
 		if said := linkedHarm(h.Harm); !h.InTable && !h.IsMinor() {
-			sentences = append(sentences, Linked{"Worst in seed " + h.run.Seed + ". " + said.Text, h.run.Page + said.Link})
+			text := "Worst in seed " + h.run.Seed + ". " + said.Text
+			sentences = append(sentences, Linked{text, h.run.Page + said.Link})
 		}
 	}
 	return sentences
@@ -92,7 +93,7 @@ func ofClocks(t *account.Table, a *account.Account) (sentences []Linked) {
 			sentences = append(sentences, linkedHarm(h))
 		}
 	}
-	first := "While a clock was wrong, no call failed or was slow, and no list was out of date for too long."
+	first := "While a clock was wrong, no call in the table failed or was slow, and each list kept its time limit."
 	if len(sentences) > 0 {
 		first = words.Plural(len(sentences), "event overlaps", "events overlap") +
 			" the time in which a clock was wrong. Only a run without that fault can show the cause."
@@ -118,8 +119,12 @@ func Harm(h account.Harm) string {
 	if h.Worst.Place == account.AtClients {
 		where = " for the clients " + h.Worst.Viewer
 	}
-	return fmt.Sprintf("%s: %s, from %s to %s (%s).", words.Capitalized(strings.TrimSpace(h.Path.Name()+where)),
-		WhatOf(h), words.Tenths(h.From), until, allowance(h.Worst))
+	when := "from " + words.Tenths(h.From) + " to " + until
+	if h.To-h.From > h.Length+facts.Noticeable { // its lapses did not all last from its start to its end
+		when = "at times between " + words.Tenths(h.From) + " and " + until
+	}
+	return fmt.Sprintf("%s: %s, %s (%s).", words.Capitalized(strings.TrimSpace(h.Path.Name()+where)), WhatOf(h), when,
+		allowance(h.Worst))
 }
 
 // PlaceOf says where a harm was seen: "n1, n2", "all nodes", "subscriber s1".
@@ -167,7 +172,7 @@ func WhatOf(h account.Harm) string {
 		}
 		return fmt.Sprintf("no %s succeeded for %s", words.Either(stoppedNouns(h)), length)
 	case account.Failed:
-		return fmt.Sprintf("%s failed over %s", words.ListOf(calls), length)
+		return fmt.Sprintf("%s failed within %s", words.ListOf(calls), length)
 	case account.Slow:
 		return fmt.Sprintf("%s succeeded, but took up to %s", words.ListOf(calls), length)
 	}
@@ -176,7 +181,8 @@ func WhatOf(h account.Harm) string {
 		subject += " " + ofPinned
 	}
 	if h.Length > h.To-h.From { // only a dead instance counts from before its lapse
-		return fmt.Sprintf("%s %s listed again, up to %s after dying or deregistering", subject, words.Were(h.Count), length)
+		return fmt.Sprintf("%s %s listed again, up to %s after dying or deregistering", subject, words.Were(h.Count),
+			length)
 	}
 	return fmt.Sprintf("%s %s %s for up to %s", subject, words.Were(h.Count), flawWords[h.Kind].state, length)
 }

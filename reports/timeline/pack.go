@@ -152,8 +152,8 @@ func (r Run) tables(operations []operation, lists []heldList, maximum limits) *t
 		t.Clock = new((r.Began.UnixMicro() + int64(offset)*1e6) % (24 * time.Hour).Microseconds())
 	}
 	for _, w := range r.WrongLists {
-		t.Wrong.add(w.From.Microseconds(), w.To.Microseconds(), t.text(w.Viewer), t.text(serviceName(w.Listing.Service)),
-			t.text(instanceName(w.Listing.Instance)))
+		t.Wrong.add(w.From.Microseconds(), w.To.Microseconds(), t.text(w.Viewer),
+			t.text(serviceName(w.Listing.Service)), t.text(instanceName(w.Listing.Instance)))
 	}
 	for _, w := range r.Windows {
 		t.Faults.add(w.From.Microseconds(), w.Until.Microseconds(), t.text(w.Label), t.text(string(w.Family)))

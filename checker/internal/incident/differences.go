@@ -17,7 +17,8 @@ import (
 func OfDifference(
 	in history.Input, d compare.Difference, ephemeral bool, bound string, e verdict.Evidence,
 ) verdict.Incident {
-	other, odd := inquiryOf(in, subject{d.Nodes[0], d.ID, ephemeral}), inquiryOf(in, subject{d.Nodes[1], d.ID, ephemeral})
+	other := inquiryOf(in, subject{d.Nodes[0], d.ID, ephemeral})
+	odd := inquiryOf(in, subject{d.Nodes[1], d.ID, ephemeral})
 	from := max(e.T, d.Span.From+in.Bound(bound).Limit)
 	suspects := []*inquiry{odd, other}
 	if bound == facts.BoundPush {
@@ -78,7 +79,8 @@ func agreement(odd, other *inquiry, after time.Duration) (at time.Duration, agre
 		}
 		for _, q := range other.phases[max(other.phases.At(after-1), 0):] {
 			from := max(after, p.Lists[0].Answered, q.Lists[0].Answered)
-			if track.SameEntry(p.Entry, q.Entry) && from <= min(odd.nextChange(*p.Last()), other.nextChange(*q.Last())) {
+			until := min(odd.nextChange(*p.Last()), other.nextChange(*q.Last()))
+			if track.SameEntry(p.Entry, q.Entry) && from <= until {
 				return from, true
 			}
 		}

@@ -113,8 +113,8 @@ func (a *applicationRecord) markReady(r model.Record) {
 	}
 }
 
-// setDue says when each process of one program must be ready. The first start does not count, unless it takes too long. A
-// restart may take as long as the first start did. A Go test does not poll often enough to measure that.
+// setDue says when each process of one program must be ready. The first start does not count, unless it takes too long.
+// A restart may take as long as the first start did. A Go test does not poll often enough to measure that.
 func (a applicationRecord) setDue(processes []process, startsWithin time.Duration) {
 	for n := range processes {
 		l, first := &processes[n], processes[0]

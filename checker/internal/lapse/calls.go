@@ -14,8 +14,8 @@ import (
 	"muster/model/words"
 )
 
-// This file follows the tracks of calls: those of each row at each node, and for the clients of each side. All calls are
-// in the order of their invocation.
+// This file follows the tracks of calls: those of each row at each node, and for the clients of each side. All calls
+// are in the order of their invocation.
 
 // Precision is how far apart two calls may be and still date the end of a lapse: the usual interval of the steady calls
 // of a side, and the time for an answer.
@@ -241,8 +241,8 @@ func isBypassed(l *account.Lapse) bool {
 	return l.Length() < facts.Noticeable && !slices.ContainsFunc(l.Calls.Troubled, hasEnded)
 }
 
-// isNoOutage reports whether a lapse of some clients says nothing about the cluster. That is so for a few calls to nodes
-// that were down, for a short time in which nobody happened to call the others, and no election was due.
+// isNoOutage reports whether a lapse of some clients says nothing about the cluster. That is so for a few calls to
+// nodes that were down, for a short time in which nobody happened to call the others, and no election was due.
 func (f *callFollower) isNoOutage(l *account.Lapse) bool {
 	g := reach.Of(f.in)
 	couldBeServed := func(o *model.Operation) bool {

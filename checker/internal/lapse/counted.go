@@ -16,21 +16,28 @@ import (
 
 // This file selects the calls that count.
 
-// Counted returns the calls, polls and probes whose outcome says something about the registry, in the order of
-// invocation. The caller must not change the result.
-func Counted(in history.Input) []*model.Operation {
+// Finished returns the calls, polls and probes in the order of invocation, without those that muster has cut short, or
+// has sent before their node's first start. The caller must not change the result.
+func Finished(in history.Input) []*model.Operation {
 	type key struct{}
 	return history.Cached(in, key{}, func(in history.Input) []*model.Operation {
-		members, isStalled, readyAt := reach.Of(in), history.StalledClient(in), readyTimes(in)
+		readyAt := readyTimes(in)
 		calls := slices.DeleteFunc(slices.Concat(in.Operations(), in.Probes()), func(o *model.Operation) bool {
-			mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
-			missesOutsider := StaysAtNode(o) && !account.Succeeded(o) &&
-				!members.IsFromMember(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
-			isEarly := o.Invoked.T < readyAt[o.Invoked.Node]
-			return isEarly || facts.IsCutShort(o, in.End()) || isStalled(o) || mayBeInvalid || missesOutsider
+			return o.Invoked.T < readyAt[o.Invoked.Node] || facts.IsCutShort(o, in.End())
 		})
 		slices.SortStableFunc(calls, func(a, b *model.Operation) int { return cmp.Compare(a.Invoked.T, b.Invoked.T) })
 		return calls
+	})
+}
+
+// Counted returns those of the finished calls whose outcome says something about the registry.
+func Counted(in history.Input) []*model.Operation {
+	members, isStalled := reach.Of(in), history.StalledClient(in)
+	return facts.Selected(Finished(in), func(o *model.Operation) bool {
+		mayBeInvalid := o.Invoked.Call == model.Send && o.Completed.Status/100 == 4
+		missesOutsider := StaysAtNode(o) && !account.Succeeded(o) &&
+			!members.IsFromMember(facts.View{Node: o.Invoked.Node, Answered: o.Completed.T})
+		return !isStalled(o) && !mayBeInvalid && !missesOutsider
 	})
 }
 

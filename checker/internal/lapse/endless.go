@@ -38,12 +38,15 @@ func (f *callFollower) isOverdue(l *account.Lapse) bool {
 }
 
 // isAnsweredLater reports whether the nodes of a lapse went on serving, also if only for other clients. Any later
-// answer of its row counts, but for a partial lapse only one of its kind, or one that came much later.
+// answer of its row counts. But one of another kind than a partial lapse has, or a poll after the failures of clients,
+// counts only if it came much later.
 func (f *callFollower) isAnsweredLater(l *account.Lapse) bool {
 	lastTry := l.Calls.Troubled[len(l.Calls.Troubled)-1].Invoked.T
 	return slices.ContainsFunc(facts.InvokedFrom(ByRow(f.in)[l.Row], lastTry+1), func(o *model.Operation) bool {
 		isThere := l.Place == account.AtClients || l.Viewer == "" || history.NodeOf(o) == l.Viewer
-		isSimilar := !l.Calls.IsPartial || l.Has(f.design.AnyKindOf(&o.Invoked)) || o.Invoked.T > lastTry+facts.LongOutage
+		kind := f.design.AnyKindOf(&o.Invoked)
+		mayDiffer := l.Calls.IsPartial || kind == account.Poll && l.Place == account.AtClients
+		isSimilar := !mayDiffer || l.Has(kind) || o.Invoked.T > lastTry+facts.LongOutage
 		return isThere && isSimilar && isAnswered(o)
 	})
 }
@@ -100,7 +103,8 @@ func stopsOf(in history.Input) []stop {
 		}
 		for _, row := range account.Rows {
 			failed := servableFailures(in, sinceLastAnswer(ByRow(in)[row]))
-			if row.Use != account.Others && len(failed) > 0 && facts.LastEnd(failed)-failed[0].Invoked.T >= in.Bounds.Sync {
+			isLong := len(failed) > 0 && facts.LastEnd(failed)-failed[0].Invoked.T >= in.Bounds.Sync
+			if isLong && row.Use != account.Others {
 				all = append(all, stop{Row: row, failed: failed})
 			}
 		}

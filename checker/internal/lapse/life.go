@@ -44,7 +44,9 @@ func lifeOf(in history.Input, i *allowed.Instance) (l life) {
 		absent = withSkippedHeartbeats(in, absent, l.owner, i.Actions, heartbeatGaps(i.Actions, tried, end))
 	}
 	while := func(holds func(allowed.States) bool) []facts.Span {
-		return i.Periods(0, func(horizon, answered time.Duration) bool { return holds(m.Intended(i, horizon, answered)) })
+		return i.Periods(0, func(horizon, answered time.Duration) bool {
+			return holds(m.Intended(i, horizon, answered))
+		})
 	}
 	disabled, unhealthy := while(allowed.States.MayBeDisabled), while(allowed.States.MayBeUnhealthy)
 	for _, period := range livePeriods(i.Actions, tried.removals, absent, end) {

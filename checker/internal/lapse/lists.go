@@ -99,12 +99,17 @@ func (all *Lists) addOwner(in history.Input, id facts.InstanceID, l life) {
 	}
 }
 
-// withoutDead removes the lapses in which an instance is stale only because it is deregistered.
+// withoutDead removes the stale lapses that only repeat the wait for a deregistration. If the instance has come back
+// after that, its stale lapse stays as the delay of that write, but is no harm of its own.
 func withoutDead(stale, others []*account.Lapse) []*account.Lapse {
-	others = slices.DeleteFunc(slices.Clone(others), func(l *account.Lapse) bool { return l.Kind != account.Dead })
+	others = slices.DeleteFunc(slices.Clone(others), func(l *account.Lapse) bool {
+		return l.Kind != account.Dead || !l.Listing.IsDeregistered
+	})
 	return slices.DeleteFunc(stale, func(l *account.Lapse) bool {
 		next := sort.Search(len(others), func(i int) bool { return others[i].From > l.From })
-		return next > 0 && others[next-1].To >= l.To
+		isCovered := next > 0 && others[next-1].To >= l.To
+		l.Listing.IsLate = l.Listing.IsLate && !isCovered
+		return isCovered && others[next-1].Listing.AwaitsWrite
 	})
 }
 
@@ -137,6 +142,8 @@ type listFollower struct {
 	longGap time.Duration
 	// skips is set if the client has left entries out of some list.
 	skips bool
+	// emptyAnswers are those of Viewer.FromLeader without any instance.
+	emptyAnswers []*facts.View
 
 	id    facts.InstanceID
 	track track.Track
@@ -152,7 +159,7 @@ func followersOf(in history.Input, viewers track.Viewers, path account.Path) map
 			}
 			slices.Sort(gaps)
 			all[service] = append(all[service], &listFollower{
-				Viewer: v, in: in, path: path,
+				Viewer: v, in: in, path: path, emptyAnswers: slices.DeleteFunc(slices.Clone(v.FromLeader), hasEntries),
 				longGap: max(in.Bounds.Sync, 2*reach.Of(in).Load.ObserveInterval, 2*facts.Percentile(gaps, 50)),
 				skips:   slices.ContainsFunc(v.Lists, func(list *facts.View) bool { return len(list.Skipped) > 0 }),
 			})
@@ -166,6 +173,8 @@ func (f *listFollower) begin(id facts.InstanceID) {
 	f.track = f.Track(id.Key)
 }
 
+func hasEntries(v *facts.View) bool { return len(v.Listed) > 0 }
+
 func isAbsent(p *track.Phase) bool    { return p.Entry == nil }
 func isListed(p *track.Phase) bool    { return p.Entry != nil }
 func isHealthy(p *track.Phase) bool   { return p.Entry != nil && p.Entry.Healthy }
@@ -174,14 +183,14 @@ func isUnhealthy(p *track.Phase) bool { return p.Entry != nil && !p.Entry.Health
 // againstLife compares the presence and the health of an ephemeral instance with its life.
 func (f *listFollower) againstLife(l life) []*account.Lapse {
 	ended := facts.Extended(slices.Concat(l.dead, l.gone), 1) // a deregistration that is retried continues its failure
-	dead := f.during(account.Dead, isListed, ended)
+	dead := append(f.during(account.Dead, isListed, ended), f.during(account.DeadHealthy, isHealthy, ended)...)
 	for _, d := range dead {
 		d.Listing.Due = d.Listing.Since + f.in.Bounds.RemovedAfter + f.in.Bounds.ExpirySlack
 		if gone := d.Listing.Last.During().Among(l.gone); len(gone) > 0 {
 			d.Listing.Due = min(d.Listing.Due, gone[0].From+f.in.Bounds.Sync)
-		} else {
-			d.Listing.AwaitsWrite = false
+			d.Listing.IsDeregistered = true
 		}
+		d.Listing.AwaitsWrite = d.Listing.AwaitsWrite && d.Listing.IsDeregistered
 		d.Listing.IsLate = d.Listing.Last.Asked >= d.Listing.Due
 	}
 	var unreachable []facts.Span
@@ -189,11 +198,11 @@ func (f *listFollower) againstLife(l life) []*account.Lapse {
 		unreachable = append(unreachable, live.Within(history.PlacesOf(f.in).Cuts(f.Name, l.owner))...)
 	}
 	// Consul's client leaves unhealthy entries out, and merges duplicates, which other consumers would get.
-	unhealthy := f.follow(account.Unhealthy, func(p *track.Phase) bool { return isUnhealthy(p) || isAbsent(p) && f.skips },
-		func(p *track.Phase, v *facts.View) (facts.Span, bool) {
-			period, isWrong := periodOf(v, l.healthy)
-			return period, isWrong && (p.Entry != nil || v.Skips(f.id.Key, false))
-		})
+	mayBeUnhealthy := func(p *track.Phase) bool { return isUnhealthy(p) || isAbsent(p) && f.skips }
+	unhealthy := f.follow(account.Unhealthy, mayBeUnhealthy, func(p *track.Phase, v *facts.View) (facts.Span, bool) {
+		period, isWrong := periodOf(v, l.healthy)
+		return period, isWrong && (p.Entry != nil || v.Skips(f.id.Key, false))
+	})
 	duplicated := f.follow(account.Duplicated, func(p *track.Phase) bool { return p.IsDuplicated || f.skips },
 		func(p *track.Phase, v *facts.View) (facts.Span, bool) {
 			return facts.Span{To: facts.Never}, p.IsDuplicated || v.Skips(f.id.Key, true)
@@ -202,7 +211,26 @@ func (f *listFollower) againstLife(l life) []*account.Lapse {
 		d.Listing.IsLate, d.Listing.AwaitsWrite = true, false
 	}
 	return slices.Concat(dead, unhealthy, duplicated, f.during(account.Missing, isAbsent, l.live),
-		f.during(account.DeadHealthy, isHealthy, ended), f.during(account.Unreachable, isHealthy, unreachable))
+		f.ofEmptyAnswers(l.live), f.during(account.Unreachable, isHealthy, unreachable))
+}
+
+// ofEmptyAnswers returns a lapse for each empty answer from the leader that lacks a live instance, although the node's
+// own last list had it. It lasts until the node's next list.
+func (f *listFollower) ofEmptyAnswers(live []facts.Span) (all []*account.Lapse) {
+	for _, v := range f.emptyAnswers {
+		period, isLive := periodOf(v, live)
+		if n := f.track.At(v.Asked); !isLive || n >= 0 && f.track[n].Entry == nil {
+			continue
+		}
+		l := f.newLapse(account.Missing, v, period.From)
+		l.Listing.Last, l.Listing.IsLate = v, v.Asked >= l.Listing.Due
+		next := sort.Search(len(f.Lists), func(i int) bool { return f.Lists[i].Asked > v.Answered })
+		if next < len(f.Lists) && f.adjoins(v, f.Lists[next].Asked) {
+			l.To = min(f.Lists[next].Answered, period.To)
+		}
+		all = append(all, l)
+	}
+	return all
 }
 
 // againstWrites finds the lists that show a state which an acknowledged write has replaced, with a lapse for each first
@@ -265,10 +293,11 @@ func (f *listFollower) follow(
 			if isSuspect {
 				period, isWrong = wrongIn(p, v)
 			}
-			isNear := before != nil && f.adjoins(before, v.Answered)
+			isNear := before != nil && f.adjoins(before, v.Asked)
 			previous := open
 			if open != nil && isNear {
 				open.To = max(open.From, min(v.Answered, until))
+				open.Listing.EndsUnseen = false
 			}
 			if !isWrong || !isNear || open != nil && open.Listing.Since != period.From {
 				open = nil
@@ -284,7 +313,7 @@ func (f *listFollower) follow(
 			}
 			if isWrong {
 				until = period.To
-				open.Listing.Last = v
+				open.Listing.Last, open.Listing.EndsUnseen = v, true
 				open.Listing.IsLate = v.Asked >= open.Listing.Due
 			}
 			before = v

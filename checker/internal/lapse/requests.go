@@ -13,8 +13,8 @@ import (
 	"muster/model"
 )
 
-// This file follows the requests to a team's own consumers. Their lapses describe the user's plan, so they leave out the
-// start of the applications and muster's closing steps.
+// This file follows the requests to a team's own consumers. Their lapses describe the user's plan, so they leave out
+// the start of the applications and muster's closing steps.
 
 // Requests holds the requests that count.
 type Requests struct {

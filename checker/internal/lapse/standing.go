@@ -1,6 +1,7 @@
 package lapse
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -28,10 +29,10 @@ var (
 	ofCalls      = []verdict.Property{verdict.Available, verdict.Steady}
 	ofRequests   = []verdict.Property{verdict.Served}
 	ofPersistent = []verdict.Property{verdict.Durable, verdict.Probed}
-	ofLists      = append([]verdict.Property{
+	ofEphemeral  = []verdict.Property{
 		verdict.Spread, verdict.Expiry, verdict.AsWritten, verdict.Converged, verdict.Listed, verdict.Pushed,
 		verdict.NoLoss, verdict.Kept, verdict.NoGhost, verdict.MonotonicReads,
-	}, ofPersistent...)
+	}
 )
 
 // Judge sets the standing of each lapse, and the length of each excuse. It removes the verdicts' cases.
@@ -41,7 +42,7 @@ func Judge(in history.Input, verdicts []verdict.Verdict) {
 	for _, l := range OfRequests(in).Lapses {
 		l.Standing, l.Reason = byIncidents(l, served, account.WithinBound, "because the faults explain it")
 	}
-	judgeLists(in, on(verdicts, ofLists))
+	judgeLists(in, on(verdicts, slices.Concat(ofEphemeral, ofPersistent)))
 	for i := range verdicts {
 		verdicts[i].Cases = nil
 	}
@@ -102,54 +103,66 @@ func byIncidents(
 
 // judgeCalls gives each lapse the most serious standing of its calls.
 func judgeCalls(in history.Input, verdicts []verdict.Verdict) {
+	type call struct {
+		client string
+		op     int64
+	}
 	duties := requests.DutiesOf(in)
+	counting, cases := map[verdict.Tolerance]verdict.Verdict{}, map[call]verdict.Tolerance{}
+	for _, v := range verdicts {
+		for _, c := range v.Cases {
+			if c.Tolerance != "" {
+				counting[c.Tolerance], cases[call{c.Client, c.Op}] = v, c.Tolerance
+			}
+		}
+	}
 	for _, l := range OfCalls(in) {
+		ifRequired, because := byIncidents(l, verdicts, account.WithinBound, "because it was brief")
 		obstacles := map[string]int{}
 		for _, o := range l.Calls.Troubled {
 			standing, name := duties.Standing(o)
-			counts := slices.IndexFunc(verdicts, func(v verdict.Verdict) bool {
-				return slices.ContainsFunc(v.Excused, func(e verdict.Excuse) bool { return e.Tolerance == name })
-			})
-			switch {
-			case standing == account.ByDesign && l.Place == account.AtClients && l.Standing != "":
-				// Other calls of these clients could have been served, so the node of this one explains nothing.
+			name = cmp.Or(name, cases[call{o.Invoked.Client, o.Invoked.Op}])
+			v, isCounted := counting[name]
+			outlastsBound := ifRequired == account.WithinBound && l.Length() >= in.Bounds.Sync
+			escapesChecks := outlastsBound && !requests.IsFollowed(o)
+			switch isRequired := standing.IsWorseThan(account.NotJudged); {
+			case isCounted:
+				excuse(l, v, name)
+			case isRequired && escapesChecks:
+				raise(l, account.NotJudged, "")
+			case isRequired:
+				raise(l, ifRequired, because)
 			case standing == account.ByDesign:
-				obstacles[obstacleOf(in, o)]++
-			case counts >= 0:
-				excuse(l, verdicts[counts], name)
-			case standing == account.Violated, standing == account.Excused:
-				standing, reason := byIncidents(l, verdicts, account.WithinBound, "because it was brief")
-				if standing == account.WithinBound && l.Length() >= in.Bounds.Sync && !requests.IsFollowed(o) {
-					standing = account.NotJudged
-				}
-				raise(l, standing, reason)
+				obstacles[obstacleOf(in, l, o)]++
 			case account.Succeeded(o):
-				raise(l, standing, "because no limit applies to the latency")
+				raise(l, standing, "because the calls succeeded in the end")
 			case duties.IsClientsFault(o):
 				raise(l, standing, "because the client may have caused it")
 			default:
-				raise(l, standing, "while the cluster recovered from a fault")
+				raise(l, standing, duringRecovery)
 			}
 		}
 		concludeCalls(in, l, obstacles)
 	}
 }
 
+const duringRecovery = "during a fault and the recovery from it"
+
 // concludeCalls completes the standing of a lapse. obstacles counts its calls that no design could have served.
 func concludeCalls(in history.Input, l *account.Lapse, obstacles map[string]int) {
-	impossible := 0
-	commonest := ""
+	// Most such lapses end with a few calls that fall into the recovery.
+	impossible, commonest := 0, ""
+	delete(obstacles, "")
 	for _, obstacle := range slices.Sorted(maps.Keys(obstacles)) {
 		impossible += obstacles[obstacle]
-		// One stopped node does not explain an outage of the clients, but a lost majority does.
-		isDecisive := l.Place == account.AtClients && obstacle == noMajority
-		if obstacles[obstacle] > obstacles[commonest] || isDecisive {
+		if obstacles[obstacle] > obstacles[commonest] {
 			commonest = obstacle
 		}
 	}
-	// Most such lapses end with a few calls that fall into the recovery.
 	if !l.Standing.IsWorseThan(account.WithinBound) && 2*impossible > len(l.Calls.Troubled) {
 		l.Standing, l.Reason = account.ByDesign, commonest
+	} else if l.Standing == "" {
+		l.Standing, l.Reason = account.WithinBound, duringRecovery
 	}
 	if isStop(in, l) {
 		raise(l, account.NotJudged, "")
@@ -160,22 +173,33 @@ func concludeCalls(in history.Input, l *account.Lapse, obstacles map[string]int)
 	l.Calls.NeverRecovered = l.Calls.NeverRecovered && l.Standing == account.Violated
 }
 
-const noMajority = "because no majority was within reach"
-
-// obstacleOf says what kept a call from being served, if no design could have served it.
-func obstacleOf(in history.Input, o *model.Operation) string {
+// obstacleOf says what kept a call of a lapse from being served, if no design could have served it. One node explains
+// no outage of clients that could have called another, so it returns "" for that.
+func obstacleOf(in history.Input, l *account.Lapse, o *model.Operation) string {
 	g := reach.Of(in)
-	node, isKnown := g.Numbers[history.NodeOf(o)]
-	isReached := func(e *reach.Epoch) bool { return e.ReachedNodes[g.Homes[o.Invoked.Client]].Has(node) }
-	switch {
-	case !isKnown:
-		return "because a node could not serve"
-	case !g.Always(facts.Took(o), func(e *reach.Epoch) bool { return e.RunningNodes.Has(node) }):
-		return "because of a node that was down or paused"
-	case !g.Always(facts.Took(o), isReached):
-		return "because of a cut between the clients and a node"
+	nodes, home := g.Nodes, g.Homes[o.Invoked.Client]
+	if _, isKnown := g.Numbers[history.NodeOf(o)]; isKnown && l.Place == account.AtNode {
+		nodes = []string{history.NodeOf(o)}
 	}
-	return noMajority
+	anyIs := func(holds func(e *reach.Epoch, node int) bool) bool {
+		return slices.ContainsFunc(nodes, func(name string) bool {
+			return g.Always(facts.Took(o), func(e *reach.Epoch) bool { return holds(e, g.Numbers[name]) })
+		})
+	}
+	isRunning := func(e *reach.Epoch, node int) bool { return e.RunningNodes.Has(node) }
+	isReached := func(e *reach.Epoch, node int) bool { return isRunning(e, node) && e.PossibleNodes[home].Has(node) }
+	canServe := func(e *reach.Epoch, node int) bool { return isReached(e, node) && e.CanServe(node, true) }
+	switch {
+	case !anyIs(isRunning) && len(nodes) == 1:
+		return "because the node was down or paused"
+	case !anyIs(isRunning):
+		return "because all nodes were down or paused"
+	case !anyIs(isReached):
+		return "because the clients were cut off from the nodes that they called"
+	case history.MayNeedLeader(o) && !anyIs(canServe), len(nodes) == 1:
+		return "because no majority was within reach"
+	}
+	return ""
 }
 
 // judgeLists gives each lapse the standing of the cases that lie in it. A violation outside all lapses becomes one.
@@ -186,7 +210,9 @@ func judgeLists(in history.Input, verdicts []verdict.Verdict) {
 		instance string
 	}
 	lists, byTrack := OfLists(in), map[place][]*account.Lapse{}
-	isChecked := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome != verdict.Undecided })
+	isDecided := func(v verdict.Verdict) bool { return v.Outcome != verdict.Undecided }
+	checksWrites := slices.ContainsFunc(verdicts, isDecided)
+	checksLives := slices.ContainsFunc(on(verdicts, ofEphemeral), isDecided)
 	for _, l := range lists.Lapses {
 		at := place{l.Viewer, l.Listing.Service, l.Listing.Instance}
 		byTrack[at] = append(byTrack[at], l)
@@ -195,10 +221,12 @@ func judgeLists(in history.Input, verdicts []verdict.Verdict) {
 			l.Standing, l.Reason = account.WithinBound, "until the registry's timeout for dead clients"
 		case !l.Listing.IsLate:
 			l.Standing, l.Reason = account.WithinBound, "because it was brief"
-		case !isChecked || isUnpromised(in, l):
+		case !checksWrites || !checksLives && l.Kind != account.Stale || isUnpromised(in, l):
 			l.Standing = account.NotJudged
+		case reach.Of(in).Calm(l.Span()):
+			l.Standing, l.Reason = account.WithinBound, "within the limit for this kind of client"
 		default:
-			l.Standing, l.Reason = account.WithinBound, "during a fault and the recovery from it"
+			l.Standing, l.Reason = account.WithinBound, duringRecovery
 		}
 		if in.HasApplications() && l.Listing.IsLate { // their incidents name no instance
 			standing, reason := byIncidents(l, verdicts, l.Standing, l.Reason)
@@ -211,7 +239,12 @@ func judgeLists(in history.Input, verdicts []verdict.Verdict) {
 				continue
 			}
 			at := place{c.Node, *c.Service, c.Instance}
-			found := slices.DeleteFunc(slices.Clone(byTrack[at]), func(l *account.Lapse) bool { return !holds(l, c) })
+			var found []*account.Lapse
+			for _, l := range byTrack[at] {
+				if holds(l, c) {
+					found = append(found, l)
+				}
+			}
 			if c.Tolerance == "" && !slices.ContainsFunc(found, isFlaw) {
 				l := wrongLapse(in, v.Property, c)
 				found, byTrack[at], lists.Lapses = append(found, l), append(byTrack[at], l), append(lists.Lapses, l)

@@ -51,7 +51,8 @@ func Unjudged(in history.Input) string {
 		clauses = append(clauses, "instances were "+words.Either(slices.Compact(flaws)))
 	}
 	text := strings.Join(clauses, ", and ")
-	if nodes = slices.DeleteFunc(words.SortedNames(nodes), func(node string) bool { return node == "" }); len(nodes) > 0 {
+	nodes = slices.DeleteFunc(words.SortedNames(nodes), func(node string) bool { return node == "" })
+	if len(nodes) > 0 {
 		text += " at " + words.ListOf(nodes)
 	}
 	hadTime := func(o *model.Operation) bool {

@@ -95,5 +95,6 @@ func concludeConverged(in history.Input, result verdict.Verdict, coverage *concl
 		return conclude.Holds(result, "%s listed identically by the survivors, %s", counted,
 			words.ListOf(reach.Survivors(in)))
 	}
-	return conclude.Holds(result, "%s listed identically by %s", counted, words.Counted(len(reach.Survivors(in)), "node"))
+	survivors := words.Counted(len(reach.Survivors(in)), "node")
+	return conclude.Holds(result, "%s listed identically by %s", counted, survivors)
 }

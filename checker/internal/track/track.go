@@ -23,6 +23,8 @@ type Viewer struct {
 	Name string
 	// Lists are in the order of their requests.
 	Lists []*facts.View
+	// FromLeader are the other answers of a node, which it has fetched from the leader. They would hide that it lags.
+	FromLeader []*facts.View
 	// hasFilters is set if some list leaves out instances on request.
 	hasFilters bool
 }
@@ -41,19 +43,26 @@ func Of(in history.Input, ephemeral bool) Viewers {
 	})
 }
 
-// Group returns the viewers of some lists. An answer that a node has fetched from the leader would hide that the node
-// lags, so it counts only if the node has shown no list of its own.
+// Group returns the viewers of some lists. The leader's answers stand for those of a node that has shown no list of
+// its own.
 func Group(views []*facts.View) Viewers {
 	all := Viewers{}
 	for service, byName := range facts.ObservationsOf(views) {
 		for _, name := range facts.SortedKeys(byName, strings.Compare) {
-			lists := byName[name]
-			if slices.ContainsFunc(lists, func(v *facts.View) bool { return !v.FromLeader() }) {
-				lists = slices.DeleteFunc(lists, (*facts.View).FromLeader)
+			facts.SortByRequest(byName[name])
+			v := Viewer{Name: name}
+			for _, list := range byName[name] {
+				if list.FromLeader() {
+					v.FromLeader = append(v.FromLeader, list)
+				} else {
+					v.Lists = append(v.Lists, list)
+					v.hasFilters = v.hasFilters || list.Filter != model.Filter{}
+				}
 			}
-			facts.SortByRequest(lists)
-			hasFilters := slices.ContainsFunc(lists, func(v *facts.View) bool { return v.Filter != model.Filter{} })
-			all[service] = append(all[service], Viewer{name, lists, hasFilters})
+			if len(v.Lists) == 0 {
+				v.Lists, v.FromLeader = v.FromLeader, nil
+			}
+			all[service] = append(all[service], v)
 		}
 	}
 	return all
