@@ -120,8 +120,12 @@ func (r *rig) serves() bool {
 	defer cancel()
 	for _, address := range operated.Hosts(r.Spec.Target) {
 		at := netip.MustParseAddrPort(address)
-		member := registries.Member{Host: at.Addr().String(), Ports: []int{int(at.Port())}}
-		if state, err := (ownNode{}).Ask(ctx, new(net.Dialer).DialContext, member); err != nil || !state.Serves {
+		member := registries.Member{Host: at.Addr().String(), Ports: make([]int, len(ownNode{}.Facts().Ports))}
+		member.Ports[0] = int(at.Port())
+		dial := func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, network, address)
+		}
+		if state, err := (ownNode{}).Ask(ctx, dial, member); err != nil || !state.Serves {
 			return false
 		}
 	}
