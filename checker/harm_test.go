@@ -111,7 +111,7 @@ func TestWhatClientsSuffered(t *testing.T) {
 		"a client that tried to leave": {
 			both().writes("e2", model.Deregister, b, 19, 19.1, model.Fail).allObserve(2, 20, a, b).allObserve(20, 60,
 				a),
-			"Distro at n1: 1 write failed over 0.1 s, from 19.0 s to 19.1 s",
+			"Distro at n1: 1 write failed within 0.1 s, from 19.0 s to 19.1 s",
 		},
 		"an instance that outlives its deregistration": {
 			both().deregisters("e2", b, 19, 19.1).allObserve(2, 20, a, b).observes("n2", 20, 30, a, b).

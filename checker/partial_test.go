@@ -63,7 +63,7 @@ func TestAvailabilityUnderAPartialPartition(t *testing.T) {
 		{"a node lacks the leader", persistent().recovers("n2", write, 50, 60).promising(), Holds,
 			"not checked: Raft writes failed at n2"},
 		{"its updates fail", ephemeral().failsEach("n2", model.Update, 50, 60).promising(), Undecided,
-			"not checked: Raft writes failed at n2"},
+			"Raft writes succeeded at no node from 50.0 s"},
 		{"a system promises less", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 70), Holds,
 			"not checked: Distro writes failed at n2 and n3"},
 		{"a single failure elsewhere", ephemeral().recovers("n2", write, 50, 150).recovers("n3", write, 60, 60), Holds,

@@ -212,8 +212,8 @@ func TestIndexInABrowser(t *testing.T) {
 	require.NoError(t, WriteIndex(out, folders))
 	path := run.Folder(out).Path(IndexFile)
 	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
-		require.Equal(t, 3, evaluate[int](t, ctx, picturesDrawn),
-			"of failovers, of the writes that no node served, and of convergence")
+		require.Equal(t, 3, evaluate[int](t, ctx,
+			`new Set([...document.links].map(a => a.pathname).filter(path => path.endsWith("/report.html"))).size`))
 	})
 	require.Equal(t, []string{"file://" + path}, requests)
 	require.Empty(t, complaints)
@@ -231,11 +231,13 @@ func TestFirstScreenInABrowser(t *testing.T) {
 	failing := written(live.write(t, run.Folder(t.TempDir())))
 	_, complaints := inBrowser(t, "about:blank", func(ctx context.Context) {
 		check := func(name string, do func(v visitor)) { t.Run(name, func(t *testing.T) { do(visitor{t, ctx}) }) }
+		// The cause of a failure comes first, so on a phone the table only begins on the first screen.
+		lastVisible := map[string]string{"laptop": "table.paths", "phone": "table.paths thead"}
 		for name, size := range map[string][2]int64{"laptop": {1280, 720}, "phone": {390, 750}} {
-			check("the table fits, and the picture leads into the timeline on a "+name, func(v visitor) {
+			check("the result fits, and the picture leads into the timeline on a "+name, func(v visitor) {
 				v.open(failing, size[0], size[1])
-				require.LessOrEqual(v, evaluate[int64](v.T, ctx,
-					`Math.round(document.querySelector("table.paths").getBoundingClientRect().bottom)`), size[1])
+				bottom := `Math.round(document.querySelector("` + lastVisible[name] + `").getBoundingClientRect().bottom)`
+				require.LessOrEqual(v, evaluate[int64](v.T, ctx, bottom), size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
 				v.click(".overview .axis", "0.5")
 				v.soon(`Math.abs(document.getElementById("timeline-at").value - 30) < 0.5`)

@@ -72,7 +72,7 @@ func TestTheIndexDoesNotCallARunningCommandInterrupted(t *testing.T) {
 	}
 
 	watch := index() // it takes no lock
-	require.Contains(t, watch, `<h1 class="result unsure">not finished; so far: 1 run of 1 scenario`)
+	require.Contains(t, watch, `<h1 class="result unsure">not finished; so far: 1 run`)
 	require.Regexp(t, `Still running, or muster was killed: <a href="[^"]*2/report.html">`, watch)
 	require.NotContains(t, watch, "interrupted")
 
@@ -80,7 +80,7 @@ func TestTheIndexDoesNotCallARunningCommandInterrupted(t *testing.T) {
 	unlock, err := filelock.TryLock(string(out))
 	require.NoError(t, err)
 	during := index()
-	require.Contains(t, during, `<h1 class="result unsure">still running; so far: 1 run of 1 scenario`)
+	require.Contains(t, during, `<h1 class="result unsure">still running; so far: 1 run`)
 	require.NotContains(t, during, "interrupted")
 	unlock()
 	require.Contains(t, index(), "interrupted: calm", "the command has been killed")

@@ -239,11 +239,13 @@ func TestIndex(t *testing.T) {
 	text, root := parsePage(t, filepath.Join(out, IndexFile))
 	requireSelfContained(t, root)
 
-	require.Regexp(t, `The median of 3 runs.* Raft \(CP\) new leader in [\d.]+ s`,
+	require.Regexp(t, `The median of 3 runs.* writes all succeeded none succeeded back within [\d.]+ s`,
 		textOf(byID(t, root, "leader-isolated")))
 	require.Contains(t, textOf(byID(t, root, "failures")), "ended early: the clients' machine stopped")
 	require.Regexp(t, "leader-isolated 3 of 3 .* calm 0 of 1", textOf(byID(t, root, "matrix")))
-	seeds := elements(byID(t, root, "leader-isolated"), func(n *html.Node) bool { return n.Data == "a" })
+	seeds := elements(byID(t, root, "leader-isolated"), func(n *html.Node) bool {
+		return n.Data == "a" && attribute(n, "class") != "lapse"
+	})
 	require.Len(t, seeds, 3)
 	require.Equal(t, "runs/leader-isolated-1/report.html", attribute(seeds[0], "href"))
 	require.NotContains(t, text, "<svg", "its only times are those of the runs' tables")

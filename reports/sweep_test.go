@@ -31,7 +31,7 @@ func sweptFiles(t *testing.T, runs int, order uint64) map[string]string {
 		sum.Add(reports.Result{
 			Run:    run.Run{Scenario: "calm", Protocol: "grpc", Seed: uint64(seed), Replay: fmt.Sprint("again ", seed)},
 			Judged: true, Verdicts: []verdict.Verdict{v},
-			Figures: measure.Figures{Failovers: []measure.Failover{{Write: new(float64(seed + 1))}}},
+			Figures: measure.Figures{Values: []measure.Figure{{Name: "failover_ms", Value: float64(seed + 1)}}},
 		}.Digest())
 	}
 	out := t.TempDir()

@@ -15,6 +15,7 @@ import (
 	"muster/model/words"
 	"muster/reports/plots"
 	"muster/reports/timeline"
+	"muster/reports/timeline/link"
 )
 
 // pageLimit is the size limit of a run's page, in bytes. The timeline gets the space that is left, but at least
@@ -68,8 +69,8 @@ func (s *shownRun) render(ctx context.Context, shown runPage) ([]byte, error) {
 }
 
 // focusOn returns the moment, the node and the instance of a piece of evidence.
-func focusOn(e verdict.Evidence, label string) timeline.Focus {
-	f := timeline.Focus{From: e.T, Viewers: []string{e.Node}, Address: e.Instance, Label: label}
+func focusOn(e verdict.Evidence, label string) link.Focus {
+	f := link.Focus{From: e.T, Viewers: []string{e.Node}, Address: e.Instance, Label: label}
 	if e.Service != nil {
 		f.Service = e.Service.String()
 	}
@@ -78,18 +79,18 @@ func focusOn(e verdict.Evidence, label string) timeline.Focus {
 
 // evidenceLink's label is the beginning of the title of a violation in the timeline, and so selects it.
 func evidenceLink(property verdict.Property, e verdict.Evidence) string {
-	return timeline.Link(focusOn(e, string(property)))
+	return link.To(focusOn(e, string(property)))
 }
 
 func incidentLink(i verdict.Incident) string {
 	const maxLabel = 160
 	f := focusOn(i.Evidence, words.Truncated(i.Harm(), maxLabel))
 	f.From, f.To, f.Viewers = i.From, i.To, i.Viewers
-	return timeline.Link(f)
+	return link.To(f)
 }
 
 func areaLink(a plots.Area) string {
-	return timeline.Link(timeline.Focus{From: a.At, To: a.Until, Viewers: []string{a.Node}, Label: a.Label})
+	return link.To(link.Focus{From: a.At, To: a.Until, Viewers: []string{a.Node}, Label: a.Label})
 }
 
 // maxOutput limits one line of an application's output in the timeline, in characters.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model/run"
-	"muster/reports/timeline"
+	"muster/reports/timeline/link"
 )
 
 const atTimeline = `Math.abs(document.getElementById("timeline").getBoundingClientRect().top) < 50`
@@ -19,7 +19,7 @@ const atTimeline = `Math.abs(document.getElementById("timeline").getBoundingClie
 func TestLinksToTheTimelineInABrowser(t *testing.T) {
 	folder := keptInstance(t)
 	require.NoError(t, WriteRun(t.Context(), folder))
-	link := timeline.Link(timeline.Focus{
+	fragment := link.To(link.Focus{
 		From: 8 * time.Second, To: 28 * time.Second, Viewers: []string{"n7", "o-n3"},
 		Service: orders.String(), Address: "10.1.0.7:89#DEFAULT", Label: "<b>dead</b> & listed + 100%",
 	})
@@ -43,7 +43,7 @@ func TestLinksToTheTimelineInABrowser(t *testing.T) {
 		}
 		check("from another page", func(v visitor) {
 			require.NoError(v, folder.WriteFile("other.html",
-				fmt.Appendf(nil, `<a href="%s%s">lapse</a>`, run.ReportFile, link)))
+				fmt.Appendf(nil, `<a href="%s%s">lapse</a>`, run.ReportFile, fragment)))
 			require.NoError(v, chromedp.Do(ctx, chromedp.Navigate("file://"+folder.Path("other.html"))))
 			v.follow("lapse")
 			showsFocus(v)
@@ -52,7 +52,7 @@ func TestLinksToTheTimelineInABrowser(t *testing.T) {
 		})
 		check("within the page, and the focus outlasts other views", func(v visitor) {
 			v.run(fmt.Sprintf(`document.querySelector("nav").insertAdjacentHTML("beforeend", '<a href=%q>lapse</a>')`,
-				link))
+				fragment))
 			v.follow("lapse")
 			showsFocus(v)
 			v.set("service", "")

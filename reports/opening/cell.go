@@ -12,7 +12,7 @@ import (
 	"muster/checker/verdict"
 	"muster/model"
 	"muster/model/words"
-	"muster/reports/timeline"
+	"muster/reports/timeline/link"
 )
 
 // Cell says what one row did in one column.
@@ -38,8 +38,8 @@ func (c Cell) of(l *account.Lapse) Cell {
 
 // during is like of for the calls of some nodes, or the leadership, in a period.
 func (c Cell) during(period facts.Span, nodes ...string) Cell {
-	focus := timeline.Focus{From: period.From, To: period.To, Viewers: known(nodes), Label: c.Text}
-	c.Parts = []Linked{{c.Text, timeline.Link(focus)}}
+	focus := link.Focus{From: period.From, To: period.To, Viewers: known(nodes), Label: c.Text}
+	c.Parts = []Linked{{c.Text, link.To(focus)}}
 	return c
 }
 

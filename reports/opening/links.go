@@ -8,7 +8,7 @@ import (
 	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/verdict"
-	"muster/reports/timeline"
+	"muster/reports/timeline/link"
 )
 
 // This file leads from the figures on a page to their lapses in the timeline.
@@ -24,14 +24,14 @@ func (l Linked) String() string { return l.Text }
 
 // LinkTo returns the link that opens the timeline at a lapse.
 func LinkTo(l account.Lapse, label string) string {
-	f := timeline.Focus{From: l.From, To: l.To, Viewers: []string{l.Viewer}, Label: label}
+	f := link.Focus{From: l.From, To: l.To, Viewers: []string{l.Viewer}, Label: label}
 	if l.Place == account.AtClients {
 		f.Viewers = l.Nodes
 	}
 	if !l.IsOfCalls() {
 		f.Service, f.Address = l.Listing.Service.String(), l.Listing.Instance
 	}
-	return timeline.Link(f)
+	return link.To(f)
 }
 
 // LinkToImpact returns the link that opens the timeline at the worst case of an impact, or "" if it has none.
@@ -45,11 +45,11 @@ func LinkToImpact(i *verdict.Impact) string {
 
 // LinkToEvidence returns the link that opens the timeline at some evidence, which stands for a period.
 func LinkToEvidence(e verdict.Evidence, period facts.Span, label string) string {
-	f := timeline.Focus{From: period.From, To: period.To, Viewers: known([]string{e.Node}), Label: label}
+	f := link.Focus{From: period.From, To: period.To, Viewers: known([]string{e.Node}), Label: label}
 	if e.Service != nil {
 		f.Service, f.Address = e.Service.String(), e.Instance
 	}
-	return timeline.Link(f)
+	return link.To(f)
 }
 
 // In returns the table with links that are relative to another page. page leads from there to that of the run.

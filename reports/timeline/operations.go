@@ -11,6 +11,7 @@ import (
 
 	"muster/model"
 	"muster/model/kv"
+	"muster/reports/timeline/link"
 )
 
 // operation is a client's operation or event. For an event both records are the same.
@@ -168,7 +169,7 @@ func (t *tables) instance(service string, i *model.Instance) int64 {
 	if !i.Enabled {
 		content = append(content, "disabled")
 	}
-	v := version{service: service, name: instanceName(id.key.String()), content: strings.Join(content, ", ")}
+	v := version{service: service, name: link.InstanceName(id.key.String()), content: strings.Join(content, ", ")}
 	if !i.Healthy {
 		v.remark = "unhealthy"
 	}
@@ -208,6 +209,3 @@ func serviceName(s model.Service) string {
 	}
 	return s.String()
 }
-
-// instanceName leaves out the default cluster.
-func instanceName(key string) string { return strings.TrimSuffix(key, "#"+model.DefaultCluster) }

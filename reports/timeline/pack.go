@@ -17,6 +17,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
+	"muster/reports/timeline/link"
 )
 
 // Run is what a timeline shows.
@@ -153,7 +154,7 @@ func (r Run) tables(operations []operation, lists []heldList, maximum limits) *t
 	}
 	for _, w := range r.WrongLists {
 		t.Wrong.add(w.From.Microseconds(), w.To.Microseconds(), t.text(w.Viewer),
-			t.text(serviceName(w.Listing.Service)), t.text(instanceName(w.Listing.Instance)))
+			t.text(serviceName(w.Listing.Service)), t.text(link.InstanceName(w.Listing.Instance)))
 	}
 	for _, w := range r.Windows {
 		t.Faults.add(w.From.Microseconds(), w.Until.Microseconds(), t.text(w.Label), t.text(string(w.Family)))
@@ -200,7 +201,7 @@ func (t *tables) addEvidence(verdicts []verdict.Verdict) (first time.Duration) {
 				service = serviceName(*e.Service)
 			}
 			t.Evidence.add(e.T.Microseconds(), t.text(string(v.Property)), t.text(e.Text), t.text(e.Orders),
-				t.text(e.Client), e.Op, t.text(e.Node), t.text(service), t.text(instanceName(e.Instance)))
+				t.text(e.Client), e.Op, t.text(e.Node), t.text(service), t.text(link.InstanceName(e.Instance)))
 		}
 	}
 	return first

@@ -62,14 +62,16 @@ func raise(l *account.Lapse, standing account.Standing, reason string) {
 	}
 }
 
-// excuse notes that a tolerance of a verdict covers a lapse.
-func excuse(l *account.Lapse, v verdict.Verdict, name verdict.Tolerance) {
+// excuse notes that a tolerance covers a lapse, in the lapse and in the verdicts that count it.
+func excuse(l *account.Lapse, name verdict.Tolerance, verdicts ...verdict.Verdict) {
 	if account.Excused.IsWorseThan(l.Standing) {
 		l.Standing, l.Reason, l.Tolerance = account.Excused, "as a known weakness", string(name)
 	}
-	for i, e := range v.Excused {
-		if e.Tolerance == name && l.Place != account.AtClients {
-			v.Excused[i].Length = max(e.Length, l.Length())
+	for _, v := range verdicts {
+		for i, e := range v.Excused {
+			if e.Tolerance == name && l.Place != account.AtClients {
+				v.Excused[i].Length = max(e.Length, l.Length())
+			}
 		}
 	}
 }
@@ -108,11 +110,11 @@ func judgeCalls(in history.Input, verdicts []verdict.Verdict) {
 		op     int64
 	}
 	duties := requests.DutiesOf(in)
-	counting, cases := map[verdict.Tolerance]verdict.Verdict{}, map[call]verdict.Tolerance{}
+	counting, cases := map[verdict.Tolerance]bool{}, map[call]verdict.Tolerance{}
 	for _, v := range verdicts {
 		for _, c := range v.Cases {
 			if c.Tolerance != "" {
-				counting[c.Tolerance], cases[call{c.Client, c.Op}] = v, c.Tolerance
+				counting[c.Tolerance], cases[call{c.Client, c.Op}] = true, c.Tolerance
 			}
 		}
 	}
@@ -122,12 +124,11 @@ func judgeCalls(in history.Input, verdicts []verdict.Verdict) {
 		for _, o := range l.Calls.Troubled {
 			standing, name := duties.Standing(o)
 			name = cmp.Or(name, cases[call{o.Invoked.Client, o.Invoked.Op}])
-			v, isCounted := counting[name]
 			outlastsBound := ifRequired == account.WithinBound && l.Length() >= in.Bounds.Sync
 			escapesChecks := outlastsBound && !requests.IsFollowed(o)
 			switch isRequired := standing.IsWorseThan(account.NotJudged); {
-			case isCounted:
-				excuse(l, v, name)
+			case counting[name]:
+				excuse(l, name, verdicts...)
 			case isRequired && escapesChecks:
 				raise(l, account.NotJudged, "")
 			case isRequired:
@@ -162,7 +163,7 @@ func concludeCalls(in history.Input, l *account.Lapse, obstacles map[string]int)
 	if !l.Standing.IsWorseThan(account.WithinBound) && 2*impossible > len(l.Calls.Troubled) {
 		l.Standing, l.Reason = account.ByDesign, commonest
 	} else if l.Standing == "" {
-		l.Standing, l.Reason = account.WithinBound, duringRecovery
+		l.Standing, l.Reason = account.ByDesign, "because they called only nodes that could not serve them"
 	}
 	if isStop(in, l) {
 		raise(l, account.NotJudged, "")
@@ -251,7 +252,7 @@ func judgeLists(in history.Input, verdicts []verdict.Verdict) {
 			}
 			for _, l := range found {
 				if c.Tolerance != "" {
-					excuse(l, v, c.Tolerance)
+					excuse(l, c.Tolerance, v)
 				} else {
 					standing, reason := byIncidents(l, []verdict.Verdict{v}, account.Violated, string(verdict.Wrong))
 					raise(l, standing, reason)

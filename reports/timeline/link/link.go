@@ -1,4 +1,6 @@
-package timeline
+// Package link makes the addresses that open the timeline of a run's page at a period. It draws nothing, so a Go test
+// that prints a table needs no library for plots.
+package link
 
 import (
 	"net/url"
@@ -25,8 +27,8 @@ type Focus struct {
 	Label string
 }
 
-// Link returns the URL fragment, with its "#", that opens the timeline of a run's page at a focus.
-func Link(f Focus) string {
+// To returns the URL fragment, with its "#", that opens the timeline of a run's page at a focus.
+func To(f Focus) string {
 	seconds := func(t time.Duration) string { return strconv.FormatFloat(float64(t.Microseconds())/1e6, 'f', -1, 64) }
 	query := url.Values{"start": {seconds(f.From)}, "end": {seconds(max(f.From, f.To))}}
 	add := func(name, value string) {
@@ -38,8 +40,11 @@ func Link(f Focus) string {
 		add("viewer", viewer)
 	}
 	add("service", strings.TrimPrefix(f.Service, model.DefaultNamespace+"/"+model.DefaultGroup+"/"))
-	add("address", instanceName(f.Address))
+	add("address", InstanceName(f.Address))
 	add("label", f.Label)
 	// A template would write a plus sign as an entity.
 	return "#timeline?" + strings.ReplaceAll(query.Encode(), "+", "%20")
 }
+
+// InstanceName returns the timeline's name for an instance, which leaves out the default cluster.
+func InstanceName(key string) string { return strings.TrimSuffix(key, "#"+model.DefaultCluster) }
