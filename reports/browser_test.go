@@ -212,8 +212,8 @@ func TestIndexInABrowser(t *testing.T) {
 	require.NoError(t, WriteIndex(out, folders))
 	path := run.Folder(out).Path(IndexFile)
 	requests, complaints := inBrowser(t, "file://"+path, func(ctx context.Context) {
-		require.Equal(t, 3, evaluate[int](t, ctx, picturesDrawn),
-			"of failovers, of the writes that no node served, and of convergence")
+		require.Equal(t, 2, evaluate[int](t, ctx, `document.querySelectorAll("details[open] table.paths").length`),
+			"each of a few scenarios shows its table")
 	})
 	require.Equal(t, []string{"file://" + path}, requests)
 	require.Empty(t, complaints)

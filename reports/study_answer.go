@@ -189,7 +189,7 @@ func (s study) closest() string {
 		return slices.ContainsFunc(s.combinations, func(other combination) bool { return s.isCloserOnAny(other, c) })
 	})
 	if len(best) == 0 {
-		return none + "none is the closest on all of them"
+		return none + "none is the closest to every limit"
 	}
 	shortfall := s.shortfall(best[0])
 	isShared := !slices.ContainsFunc(best, func(c combination) bool { return s.shortfall(c) != shortfall })

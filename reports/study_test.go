@@ -286,7 +286,7 @@ func withOutage(seconds float64, results []Result) []Result {
 }
 
 func TestOnlyAValueThatIsReallyCloserIsCalledTheClosest(t *testing.T) {
-	const tradeOff = "none is the closest on all of them"
+	const tradeOff = "none is the closest to every limit"
 	const same = "with each of them, dead_listed reaches 61.1 s (limit 60.0 s)"
 	value := func(n string, deadListed, outage float64) []Result {
 		return withOutage(outage, runsWith("n="+n, deadListed))
