@@ -37,4 +37,3 @@ func (b Batch) writeConformance(out string, results []reports.Result, notRun []r
 	_, err := fmt.Fprintln(b.Stdout, filepath.Join(out, reports.ConformanceFile))
 	return err
 }
-
