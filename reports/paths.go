@@ -28,16 +28,16 @@ func (r Result) design() account.Design {
 // maxHarms limits the harms that a screen describes besides its table.
 const maxHarms = 8
 
-// screenHarms returns that limit for the run. After a single fault, it needs no sentence about an allowed harm that is
-// shorter than one in the table.
+// screenHarms returns that limit for the run. A screen needs no sentence about a minor harm. After a single fault, it
+// needs none about an allowed harm that is shorter than one in the table.
 func (r Result) screenHarms() int {
 	table, a := r.Figures.Paths, r.Figures.Account
-	if table == nil || a == nil || len(table.Faults)+len(table.OtherFaults) > 1 {
+	if table == nil || a == nil {
 		return maxHarms
 	}
 	var longestInTable time.Duration
 	for _, h := range a.Harms {
-		if h.InTable {
+		if h.InTable && len(table.Faults)+len(table.OtherFaults) <= 1 {
 			longestInTable = max(longestInTable, h.Length)
 		}
 	}

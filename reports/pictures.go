@@ -6,14 +6,10 @@ import (
 	"time"
 
 	"muster/checker/account"
-	"muster/checker/facts"
 	"muster/model"
 	"muster/model/run"
 	"muster/reports/plots"
 )
-
-// kindName returns a kind's display name: "persistent writes".
-func kindName(kind facts.Kind) string { return kind.Noun() + "s" }
 
 // outcomeOf returns how an operation ended. A swap that found another value is no sign of trouble.
 func outcomeOf(o *model.Operation) plots.Outcome {

@@ -308,7 +308,7 @@ func (s *shownRun) identity() []pair {
 		all = append(all, pair{"trace hash", fmt.Sprintf("%s (%d records)", r.TraceHash, r.TraceRecords)})
 	}
 	for _, g := range r.Guests {
-		all = append(all, pair{"guest " + g.Name, fmt.Sprintf("%s (%d kB)", g.SHA256, (g.Size+999)/1000)})
+		all = append(all, pair{"program " + g.Name, fmt.Sprintf("%s (%d kB)", g.SHA256, (g.Size+999)/1000)})
 	}
 	for _, m := range r.Machines {
 		all = append(all, pair{m.Role + " " + m.Name, m.Address})
