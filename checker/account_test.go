@@ -85,7 +85,7 @@ func TestSubscribersHaveObjectivesOfTheirOwn(t *testing.T) {
 		assert.Equal(t, want, v.Outcome, v.Reason)
 		assert.Contains(t, v.Reason, "8.0 s, for a limit")
 		harms := fmt.Sprint(opening.Of(s.in.Run, figures.Paths, figures.Account, 8).Also)
-		assert.Equal(t, want == Violated, strings.Contains(harms, "(misses your objective change_delay@sub"), harms)
+		assert.Equal(t, want == Violated, strings.Contains(harms, "against your objective change_delay@sub"), harms)
 		assert.Contains(t, tableOf(s), "subscribers | 1 missing instance for up to 8.0 s at s1")
 	}
 }

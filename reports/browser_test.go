@@ -236,7 +236,8 @@ func TestFirstScreenInABrowser(t *testing.T) {
 		for name, size := range map[string][2]int64{"laptop": {1280, 720}, "phone": {390, 750}} {
 			check("the result fits, and the picture leads into the timeline on a "+name, func(v visitor) {
 				v.open(failing, size[0], size[1])
-				bottom := `Math.round(document.querySelector("` + lastVisible[name] + `").getBoundingClientRect().bottom)`
+				bottom := fmt.Sprintf(`Math.round(document.querySelector(%q).getBoundingClientRect().bottom)`,
+					lastVisible[name])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, bottom), size[1])
 				require.LessOrEqual(v, evaluate[int64](v.T, ctx, `document.documentElement.scrollWidth`), size[0])
 				v.click(".overview .axis", "0.5")

@@ -97,6 +97,11 @@ func (f Failure) String() string {
 	says := f.Kind
 	if len(f.Shortest) > 0 {
 		says = words.OneLine(f.Shortest[0].Says)
+		for _, v := range f.Shortest[0].Run.Verdicts {
+			if v.Property == f.Property && v.Objective != nil && v.Outcome == verdict.Violated {
+				return string(v.Property) + " missed: " + words.OneLine(v.Reason)
+			}
+		}
 	}
 	if f.Property == "" {
 		return "ended early: " + says

@@ -26,6 +26,7 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 		l := &account.Lapse{To: seconds * time.Second, Calls: account.Calls{ServedAfter: seconds * time.Second}}
 		return account.Cell{Prompt: 9, Failed: 1, Recovery: l}
 	}
+	slow := account.Cell{Prompt: 3, Slow: 1, Slowest: &account.Lapse{Calls: account.Calls{Slowest: time.Second}}}
 	unwatched := back(4)
 	unwatched.Recovery.To = 2 * time.Second
 	for want, cells := range map[string][]account.Cell{
@@ -35,7 +36,8 @@ func TestSeedsShowTheMedianAndTheWorst(t *testing.T) {
 		"back after 2.0 s; worst: never recovered\n": {
 			back(2), {Failed: 3, Stuck: []*account.Lapse{{Viewer: "n2"}}}, back(1),
 		},
-		"all succeeded; worst: none succeeded\n": {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
+		"some took up to 1.0 s; worst: one failed\n": {slow, {Prompt: 3, Failed: 1}, slow},
+		"all succeeded; worst: none succeeded\n":     {{Prompt: 3}, {Failed: 3}, {Prompt: 4}},
 	} {
 		var results []Result
 		for _, cell := range cells {

@@ -11,7 +11,6 @@ import (
 
 	"muster/checker/verdict"
 	"muster/model/run"
-	"muster/model/stats"
 	"muster/reports/opening"
 )
 
@@ -240,15 +239,12 @@ func (o overSeeds) mood() string {
 
 func stillGrowing(i verdict.Impact) bool { return i.AtLeast }
 
-// median needs a measured run. It is a lower bound if a value up to the middle is one.
+// median needs a measured run. As in the table, it is the value of one run: the lower of two in the middle. It is a
+// lower bound if a value up to there is one.
 func (o overSeeds) median() verdict.Impact {
-	var values []float64
-	for _, i := range o.measured {
-		values = append(values, verdict.Rank(i))
-	}
-	median := o.measured[0]
-	median.Value, median.AtLeast = stats.Median(values), slices.ContainsFunc(o.measured[:len(values)/2+1], stillGrowing)
-	median.NeverRecovered = o.measured[len(values)/2].NeverRecovered
+	middle := (len(o.measured) - 1) / 2
+	median := o.measured[middle]
+	median.AtLeast = slices.ContainsFunc(o.measured[:middle+1], stillGrowing)
 	return median
 }
 

@@ -81,7 +81,7 @@ lease  dead_listed                   properties
 5s     ✓ 7.0 s / 8.0 s / 3 of 3      ✗! no-loss in 1 of 3
 30s    ✓ 32.0 s / 33.0 s / 3 of 3    ✓
 45s    ? 41.0 s / ≥45.5 s / 2 of 3   ✓
-1m     ✗ 60.0 s / 61.0 s / 1 of 3    ✓
+1m     ✗ 59.0 s / 61.0 s / 1 of 3    ✓
 2m     ✗ 122.0 s / 125.0 s / 0 of 3  ✓
 Cells have the median / the worst value / the runs that met the objective. ✓ holds, ✗ violated, ? undecided, ! not what
 the scenario expects.
@@ -153,7 +153,7 @@ func TestWhatIfFitsATerminal(t *testing.T) {
 	}
 	table, _ := variedScreen(t, results)
 	assert.LessOrEqual(t, text.LongestLineLen(table), words.Width, table)
-	assert.Contains(t, table, "✗ 70.5 s")
+	assert.Contains(t, table, "✗ 70.0 s")
 	for _, name := range measure.ImpactNames() {
 		assert.Contains(t, table, name)
 	}

@@ -63,14 +63,15 @@ func LongestOfEachKind(harms []Harm) (longest []Harm) {
 	return longest
 }
 
-// WorstFirst orders harms: first those that violate a property or miss an objective, then the outages of clients, then
-// the others, and last the minor ones. Within each class the longest comes first.
+// WorstFirst orders harms: first those that violate a property or miss an objective, then the others, and last the
+// minor ones. Within each class, the outages of clients come first, and then the longest.
 func WorstFirst(a, b Harm) int {
 	return cmp.Or(a.class()-b.class(), cmp.Compare(b.Length, a.Length), cmp.Compare(a.From, b.From))
 }
 
 func (h Harm) class() int {
-	return slices.Index([]bool{h.Worst.IsRejected(), h.Kind == Stopped, !h.IsMinor(), true}, true)
+	isRejected, isOutage := h.Worst.IsRejected(), h.Kind == Stopped
+	return slices.Index([]bool{isRejected && isOutage, isRejected, isOutage, !h.IsMinor(), true}, true)
 }
 
 // IsMinor reports whether a harm is allowed, and is only slow calls, an ordinary expiry, or the fate of a client that

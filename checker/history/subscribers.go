@@ -43,16 +43,6 @@ func (s *Subscription) Until(push int) time.Duration {
 	return s.Span.To
 }
 
-// PresentUntil returns until when the subscriber stays and runs without a break, from a moment in its span.
-func (s *Subscription) PresentUntil(from time.Duration) time.Duration {
-	for _, pause := range s.pauses {
-		if pause.To > from {
-			return min(max(from, pause.From), s.Span.To)
-		}
-	}
-	return s.Span.To
-}
-
 // Sampled reports whether the subscriber follows its service for as long as it is there, so that its lists are among
 // the views of the record.
 func (s *Subscription) Sampled() bool { return s.Ephemeral && !s.announced }

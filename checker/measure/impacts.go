@@ -175,7 +175,8 @@ func impactsOf(in history.Input) (all []*measurement) {
 				continue
 			}
 			if i, why := kind.of(in, name); !why.Exists() {
-				if needs := evidence[kind.Name]; needs != nil && zone != "" { // a review shows it without a verdict
+				isOfZone := zone != "" && zone != Subscribers
+				if needs := evidence[kind.Name]; needs != nil && isOfZone { // a review shows it without a verdict
 					i.AtLeast = i.AtLeast || needs(in, i).Exists()
 				}
 				all = append(all, i)

@@ -87,7 +87,7 @@ func listEvidence(l *account.Lapse, v *facts.View, format string, arguments ...a
 }
 
 // timerOf returns the timer with which a lapse began or ended, if a node has logged one. An event that names no
-// instance must be the viewer's own, unless that is a subscriber.
+// instance is about ephemeral ones, and must be the viewer's own, unless that is a subscriber.
 func timerOf(in history.Input, l *account.Lapse) (found *verdict.Timer) {
 	type key struct{}
 	timers := history.Cached(in, key{}, func(in history.Input) []run.NodeEvent {
@@ -106,7 +106,7 @@ func timerOf(in history.Input, l *account.Lapse) (found *verdict.Timer) {
 	for _, e := range timers {
 		instance := e.Text("instance")
 		isOfInstance := instance == l.Listing.Instance
-		isThere := instance == "" && (e.Machine == l.Viewer || l.Place != account.AtNode)
+		isThere := instance == "" && l.Path != account.Raft && (e.Machine == l.Viewer || l.Place != account.AtNode)
 		if before.Holds(e.T) && (isOfInstance || isThere) {
 			found = &verdict.Timer{T: e.T, Node: e.Machine, Message: e.Name, Setting: e.Text(run.TimerAttribute)}
 		}

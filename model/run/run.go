@@ -414,22 +414,6 @@ func (s Injection) Lists(target int) bool {
 // Harms reports whether this step is a fault, rather than the end or the preparation of one, or an operation.
 func (s Injection) Harms() bool { return !s.Ends() && !s.Kind.Harmless() }
 
-// LastFaultEnds returns when the last fault ended, or zero if there was none. A fault that is never undone ends at
-// lasted.
-func (p Plan) LastFaultEnds(lasted time.Duration) time.Duration {
-	var end time.Duration
-	for _, s := range p.Injections {
-		switch {
-		case s.Skipped != "" || !s.Harms():
-		case s.Until > 0:
-			end = max(end, s.Until)
-		default:
-			end = lasted
-		}
-	}
-	return end
-}
-
 // LogLine is one line that a program printed.
 type LogLine struct {
 	// T is true time since the run began.

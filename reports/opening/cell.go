@@ -65,6 +65,7 @@ type state int
 const (
 	unknown state = iota
 	worked
+	slowed
 	impaired
 	stopped
 	stuck
@@ -73,7 +74,7 @@ const (
 // Mood returns the cell's CSS class.
 func (c Cell) Mood() string {
 	return [...]string{
-		unknown: "quiet", worked: "good", impaired: "unsure", stopped: "bad", stuck: "bad",
+		unknown: "quiet", worked: "good", slowed: "unsure", impaired: "unsure", stopped: "bad", stuck: "bad",
 	}[c.state]
 }
 
@@ -241,12 +242,12 @@ func countedCell(cell account.Cell, c account.Column) Cell {
 	case unserved == 1:
 		counts = plain(impaired, "one failed").inFull("1 of %d failed", total).during(cell.Failing, c.Nodes...)
 	case unserved > 1:
-		counts = timed(impaired, "some failed for", failing).
+		counts = timed(impaired, "some failed within", failing).
 			inFull("%d of %d failed within %s", unserved, total, Length(failing)).
 			orElse("%d/%d failed within %s", unserved, total, Length(failing)).during(cell.Failing, c.Nodes...)
 	case cell.Slow > 0 && cell.Slowest != nil:
 		slowest := cell.Slowest.Calls.Slowest
-		counts = timed(impaired, "some took up to", slowest).
+		counts = timed(slowed, "some took up to", slowest).
 			inFull("%d of %d slow, up to %s", cell.Slow, total, Length(slowest)).of(cell.Slowest)
 	case total == 1:
 		counts = counts.inFull("1 of 1 succeeded")

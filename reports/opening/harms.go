@@ -41,7 +41,11 @@ func also(a *account.Account, maximum int) (sentences []Linked) {
 		if h.IsMinor() || slices.ContainsFunc(slices.Concat(inTable, all[:maximum]), isAsLong) {
 			continue
 		}
-		kinds = append(kinds, KindOf(h)+" for "+Length(h.Length)+" at "+PlaceOf(h))
+		preposition := " for "
+		if h.Kind == account.Failed { // other calls may have succeeded in between
+			preposition = " within "
+		}
+		kinds = append(kinds, KindOf(h)+preposition+Length(h.Length)+" at "+PlaceOf(h))
 	}
 	last := "The report has " + words.Plural(len(all)-maximum, "other event", "other events")
 	if len(kinds) > 0 {
@@ -122,6 +126,8 @@ func Harm(h account.Harm) string {
 	when := "from " + words.Tenths(h.From) + " to " + until
 	if h.To-h.From > h.Length+facts.Noticeable { // its lapses did not all last from its start to its end
 		when = "at times between " + words.Tenths(h.From) + " and " + until
+	} else if words.Tenths(h.From) == until {
+		when = "at " + until
 	}
 	return fmt.Sprintf("%s: %s, %s (%s).", words.Capitalized(strings.TrimSpace(h.Path.Name()+where)), WhatOf(h), when,
 		allowance(h.Worst))
@@ -225,7 +231,7 @@ func allowance(l account.Lapse) string {
 		faults = append(faults, "not "+verdict.Allowed)
 	}
 	if len(l.Misses) > 0 {
-		faults = append(faults, "misses your objective "+words.ListOf(l.Misses))
+		faults = append(faults, "counts against your objective "+words.ListOf(l.Misses))
 	}
 	switch {
 	case len(faults) > 0:

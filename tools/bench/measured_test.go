@@ -263,10 +263,16 @@ func memberDown(t *testing.T, r timedRun) float64 {
 	return stats.Median(times)
 }
 
-// maxUnhealthy is the largest number of instances that one list showed as unhealthy.
+// maxUnhealthy is the largest number of instances that one node listed as unhealthy.
 func maxUnhealthy(t *testing.T, r timedRun) (count float64) {
+	byNode := map[string][]model.InstanceKey{}
 	for _, op := range r.operations(t) {
-		count = max(count, float64(len(slices.DeleteFunc(slices.Clone(op.Completed.Instances), isHealthy))))
+		for _, listed := range op.Completed.Instances {
+			if node := op.Invoked.Node; !listed.Healthy && !slices.Contains(byNode[node], listed.Key()) {
+				byNode[node] = append(byNode[node], listed.Key())
+				count = max(count, float64(len(byNode[node])))
+			}
+		}
 	}
 	return count
 }

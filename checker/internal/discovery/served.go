@@ -164,7 +164,7 @@ func (j *judgement) incident(o outage) verdict.Incident {
 		whole.From = o.began
 	}
 	sent := j.requests[o.consumer].SentDuring(facts.Span{From: whole.From, To: o.Failed[len(o.Failed)-1].From + 1})
-	length, kind := "over "+words.Tenths(whole.Length()), verdict.Wrong
+	length, kind := "within "+words.Tenths(whole.Length()), verdict.Wrong
 	switch {
 	case j.lastsToTheEnd(o):
 		length += ", until the end"

@@ -192,7 +192,7 @@ func obstacleOf(in history.Input, l *account.Lapse, o *model.Operation) string {
 	canServe := func(e *reach.Epoch, node int) bool { return isReached(e, node) && e.CanServe(node, true) }
 	switch {
 	case !anyIs(isRunning) && len(nodes) == 1:
-		return "because the node was down or paused"
+		return "because the called node was down or paused"
 	case !anyIs(isRunning):
 		return "because all nodes were down or paused"
 	case !anyIs(isReached):

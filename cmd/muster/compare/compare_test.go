@@ -67,7 +67,8 @@ func elections(t *testing.T, runs uint64, ms float64, flags string) string {
 		require.NoError(t, checker.WriteVerdicts(folder,
 			[]verdict.Verdict{{Property: verdict.Durable, Outcome: verdict.Holds, Expected: verdict.Holds}}))
 		require.NoError(t, checker.WriteFigures(folder, measure.Figures{
-			Format: measure.FiguresFormat, Failovers: []measure.Failover{{Elected: ms + float64(seed)}},
+			Format: measure.FiguresFormat,
+			Values: []measure.Figure{{Name: "election_ms", Value: ms + float64(seed), Unit: "ms", LowerIsBetter: true}},
 		}))
 	}
 	return out

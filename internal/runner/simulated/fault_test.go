@@ -1,6 +1,7 @@
 package simulated_test
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -151,7 +152,11 @@ func TestEveryFaultHasAnEffect(t *testing.T) {
 			if c.fault.Kind == run.KindSlowCPU { // a computation that has begun stays slow; the node's are short
 				ends += time.Duration(float64(time.Millisecond) / c.fault.Share)
 			}
-			require.LessOrEqual(t, injected.LastFaultEnds(scenario.Lasts), ends, "nothing is in force at the end")
+			for _, step := range injected.Injections {
+				if step.Skipped == "" && step.Harms() {
+					require.LessOrEqual(t, cmp.Or(step.Until, scenario.Lasts), ends, "nothing is in force at the end")
+				}
+			}
 
 			clocks, err := folder.ReadClocks()
 			require.NoError(t, err)
