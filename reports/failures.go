@@ -98,8 +98,11 @@ func (f Failure) String() string {
 	if len(f.Shortest) > 0 {
 		says = words.OneLine(f.Shortest[0].Says)
 		for _, v := range f.Shortest[0].Run.Verdicts {
-			if v.Property == f.Property && v.Objective != nil && v.Outcome == verdict.Violated {
-				return string(v.Property) + " missed: " + words.OneLine(v.Reason)
+			if v.Property != f.Property || v.Objective == nil {
+				continue
+			}
+			if says = words.OneLine(v.Reason); v.Outcome == verdict.Violated {
+				return string(v.Property) + " missed: " + says
 			}
 		}
 	}

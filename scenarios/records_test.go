@@ -100,8 +100,11 @@ func (l heldList) find(key model.InstanceKey) *model.Instance {
 const deregistered account.Kind = "deregistered"
 
 func kindOf(flaw account.Kind) account.Kind {
-	if flaw == deregistered {
+	switch flaw {
+	case deregistered:
 		return account.Dead
+	case maybeStale:
+		return account.Stale
 	}
 	return flaw
 }
@@ -127,16 +130,21 @@ func (r *records) presence(id namedInstance, l heldList) (_ account.Kind, since 
 			opposite = w
 		}
 	}
-	silence := slices.IndexFunc(r.silences[last.Invoked.Client], func(s [2]time.Duration) bool {
+	mayReturn := opposite.Invoked.Call == model.Register
+	if mayReturn {
+		sign = opposite
+	}
+	silence := slices.IndexFunc(r.silences[sign.Invoked.Client], func(s [2]time.Duration) bool {
 		return s[0] <= l.asked && sign.Invoked.T < s[1]
 	})
 	isSilent := silence >= 0
 	shown := l.find(id.key)
 	isLeaving := opposite.Invoked.Call == model.Deregister
 	switch {
-	case !id.ephemeral, opposite.Invoked.Call == model.Register:
+	case !id.ephemeral:
 	case shown != nil && isSilent:
-		return account.Dead, r.silences[last.Invoked.Client][silence][0]
+		return account.Dead, r.silences[sign.Invoked.Client][silence][0]
+	case mayReturn:
 	case shown != nil && isLeaving:
 		return deregistered, opposite.Invoked.T
 	case shown != nil && last.Invoked.Call == model.Deregister:
@@ -159,6 +167,7 @@ func (r *records) staleness(id namedInstance, l heldList) (_ account.Kind, since
 	}
 	// written is when the shown state was last written. A write without an answer may take effect at any time.
 	var written time.Duration
+	how := account.Stale
 	for _, w := range r.writes[id] {
 		explains := hasValuesOf(shown, w) || shown == nil && w.Invoked.Call == model.Deregister
 		switch {
@@ -166,7 +175,7 @@ func (r *records) staleness(id namedInstance, l heldList) (_ account.Kind, since
 		case succeeded(w) || id.ephemeral:
 			written = max(written, w.Completed.T)
 		case w.Completed.Phase != model.Fail:
-			return "", 0
+			written, how = max(written, w.Invoked.T), maybeStale
 		}
 	}
 	since = l.asked
@@ -178,8 +187,11 @@ func (r *records) staleness(id namedInstance, l heldList) (_ account.Kind, since
 	if since == l.asked {
 		return "", 0
 	}
-	return account.Stale, since
+	return how, since
 }
+
+// maybeStale is for a state that is stale unless a write without an answer has taken effect late.
+const maybeStale account.Kind = "maybe stale"
 
 func hasValuesOf(shown *model.Instance, write model.Operation) bool {
 	written := write.Invoked.Instance
@@ -225,7 +237,7 @@ func (r *records) stretches() (all []wrongStretch) {
 				all = append(all, s)
 			}
 			for _, s := range r.follow(id, lists, r.staleness) {
-				s.isUnsure = id.ephemeral
+				s.isUnsure = s.isUnsure || id.ephemeral
 				all = append(all, s)
 			}
 		}
@@ -241,7 +253,7 @@ func (r *records) follow(
 	isOpen := false
 	for i, l := range lists {
 		how, since := flawIn(id, l)
-		isNear := i > 0 && l.answered-lists[i-1].answered <= r.Bounds.Sync
+		isNear := i > 0 && l.asked-lists[i-1].answered <= r.Bounds.Sync
 		if isOpen && isNear {
 			all[len(all)-1].to = l.answered
 		}
@@ -256,6 +268,7 @@ func (r *records) follow(
 		if !isOpen && isNear && (kindOf(how) == account.Dead || lists[i-1].asked < since) {
 			s.from = since
 		}
+		s.isUnsure = s.isUnsure || how == maybeStale
 		s.behind = max(s.behind, l.asked-since)
 		isOpen = true
 	}

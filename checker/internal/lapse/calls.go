@@ -116,7 +116,14 @@ func (f *callFollower) ofTrack(row account.Row, calls []*model.Operation) (all [
 			}
 		}
 	}
-	all = append(all, f.follow(facts.Selected(calls, func(o *model.Operation) bool { return !isTaken[o] }))...)
+	for _, l := range f.follow(facts.Selected(calls, func(o *model.Operation) bool { return !isTaken[o] })) {
+		// A slow call of another kind's lapse may have succeeded meanwhile.
+		l.Calls.IsPartial = len(l.Calls.Kinds) > 0 &&
+			slices.ContainsFunc(facts.InvokedDuring(calls, l.Span()), func(o *model.Operation) bool {
+				return isTaken[o] && account.Succeeded(o) && o.Completed.T < l.To
+			})
+		all = append(all, l)
+	}
 	for _, l := range all {
 		l.Row = row
 	}
