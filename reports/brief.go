@@ -174,6 +174,7 @@ func (r Result) showBrief() shownBrief {
 	inside := r
 	inside.Folder = "" // the page's paths are relative to its folder
 	shown.Brief = inside.wholeBrief(maxListedHarms)
+	shown.Brief.Table.AlsoInSight = max(inside.screenHarms(), minHarmsInSight)
 	shown.AllNotes = notes{shown.Notes, notesOn([]Result{r}, omissions{}).Details}
 	if brief.Explainable(r.Run, r.Verdicts) {
 		shown.Next = brief.Next(r.Folder, r.Run, r.Verdicts)

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"fmt"
 	"html/template"
@@ -61,10 +62,11 @@ func unlinkedTexts(texts []string) (all []opening.Linked) {
 	return all
 }
 
-func labelled(label string, sentences []opening.Linked) labelledList {
+// labelled folds the sentences beyond a limit, which is maxHarms if it is 0.
+func labelled(label string, sentences []opening.Linked, limit int) labelledList {
 	shown := len(sentences)
-	if shown > maxHarms+1 {
-		shown = maxHarms
+	if limit = cmp.Or(limit, maxHarms); shown > limit+1 {
+		shown = limit
 	}
 	return labelledList{label, sentences[:shown], sentences[shown:]}
 }

@@ -28,6 +28,9 @@ func (r Result) design() account.Design {
 // maxHarms limits the harms that a screen describes besides its table.
 const maxHarms = 8
 
+// minHarmsInSight is how many harms a page shows unfolded even if the screen only counts them.
+const minHarmsInSight = 3
+
 // screenHarms returns that limit for the run. A screen needs no sentence about a minor harm. After a single fault, it
 // needs none about an allowed harm that is shorter than one in the table.
 func (r Result) screenHarms() int {
