@@ -46,7 +46,8 @@ func (r Result) screenHarms() int {
 	}
 	needed := 0
 	for n, h := range slices.DeleteFunc(slices.Clone(a.Harms), func(h account.Harm) bool { return h.InTable }) {
-		if h.Worst.IsRejected() || h.Kind == account.Stopped || !h.IsMinor() && h.Length > longestInTable {
+		outlastsTable := !h.IsMinor() && h.Length > longestInTable
+		if h.Worst.IsRejected() || h.Kind == account.Stopped || outlastsTable {
 			needed = n + 1
 		}
 	}

@@ -99,7 +99,8 @@ func recovery(lapses []*account.Lapse, troubled []*model.Operation, c account.Co
 		isInherited := l.From < c.From && l.IsOutage()
 		beginsWithFault := c.From > 0 && l.Calls.ServedBefore < c.From+facts.Noticeable && len(troubled) >= someCalls
 		isFirst := first == nil || served < first.Calls.ServedAfter
-		if (isInherited || beginsWithFault) && max(lastTrouble, c.From) < served && served <= c.To && isFirst {
+		endsInColumn := max(lastTrouble, c.From) < served && served <= c.To
+		if (isInherited || beginsWithFault) && endsInColumn && isFirst {
 			first = l
 		}
 	}

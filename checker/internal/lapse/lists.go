@@ -299,7 +299,8 @@ func (f *listFollower) follow(
 				open.To = max(open.From, min(v.Answered, until))
 				open.Listing.EndsUnseen = false
 			}
-			if !isWrong || !isNear || open != nil && open.Listing.Since != period.From {
+			isOfOtherPeriod := open != nil && open.Listing.Since != period.From
+			if !isWrong || !isNear || isOfOtherPeriod {
 				open = nil
 			}
 			if isWrong && open == nil {

@@ -217,12 +217,13 @@ func judgeLists(in history.Input, verdicts []verdict.Verdict) {
 	for _, l := range lists.Lapses {
 		at := place{l.Viewer, l.Listing.Service, l.Listing.Instance}
 		byTrack[at] = append(byTrack[at], l)
+		isChecked := checksWrites && (checksLives || l.Kind == account.Stale)
 		switch {
 		case l.IsExpiry():
 			l.Standing, l.Reason = account.WithinBound, "until the registry's timeout for dead clients"
 		case !l.Listing.IsLate:
 			l.Standing, l.Reason = account.WithinBound, "because it was brief"
-		case !checksWrites || !checksLives && l.Kind != account.Stale || isUnpromised(in, l):
+		case !isChecked || isUnpromised(in, l):
 			l.Standing = account.NotJudged
 		case reach.Of(in).Calm(l.Span()):
 			l.Standing, l.Reason = account.WithinBound, "within the limit for this kind of client"
