@@ -88,7 +88,7 @@ func (w *World) BlockedInPlace(patience time.Duration, machines ...*Machine) (bl
 			examined = append(examined, m)
 		}
 	}
-	found, err := w.inspect(examined)
+	found, err := w.inspect(examined, machine.StuckGoroutines)
 	if err == nil && anyAtLock(found) {
 		err = w.dropTransient(found, examined, patience)
 	}
@@ -97,8 +97,7 @@ func (w *World) BlockedInPlace(patience time.Duration, machines ...*Machine) (bl
 	}
 	for i, waiters := range found {
 		for _, g := range waiters {
-			stack := slices.DeleteFunc(g.Stack, inRuntime)
-			if b := (Blocked{examined[i].name, g.Goroutine, g.Reason, g.Leaked, stack}); !b.deliberate() {
+			if b := (Blocked{examined[i].name, g.Number, g.State, g.Leaked, g.Stack}); !b.deliberate() {
 				blocked = append(blocked, b)
 			}
 		}
@@ -106,15 +105,15 @@ func (w *World) BlockedInPlace(patience time.Duration, machines ...*Machine) (bl
 	return blocked, nil
 }
 
-func anyAtLock(found [][]machine.Waiter) bool {
-	return slices.ContainsFunc(slices.Concat(found...), func(g machine.Waiter) bool { return !g.Leaked })
+func anyAtLock(found [][]Goroutine) bool {
+	return slices.ContainsFunc(slices.Concat(found...), func(g Goroutine) bool { return !g.Leaked })
 }
 
 // glance is a first, short wait. It saves the wait for patience if goroutines merely contend for a lock.
 const glance = time.Second
 
 // dropTransient removes the waiters of each machine that run again within patience, in a fork.
-func (w *World) dropTransient(found [][]machine.Waiter, machines []*Machine, patience time.Duration) (err error) {
+func (w *World) dropTransient(found [][]Goroutine, machines []*Machine, patience time.Duration) (err error) {
 	fork, err := w.fork()
 	if err != nil {
 		return err
@@ -124,13 +123,13 @@ func (w *World) dropTransient(found [][]machine.Waiter, machines []*Machine, pat
 		if err := fork.Run(wait); err != nil {
 			return err
 		}
-		later, err := fork.inspect(fork.counterparts(machines))
+		later, err := fork.inspect(fork.counterparts(machines), machine.StuckGoroutines)
 		if err != nil {
 			return err
 		}
 		for i := range found {
-			found[i] = slices.DeleteFunc(found[i], func(g machine.Waiter) bool {
-				still := func(h machine.Waiter) bool { return h.Goroutine == g.Goroutine && h.Still }
+			found[i] = slices.DeleteFunc(found[i], func(g Goroutine) bool {
+				still := func(h Goroutine) bool { return h.Number == g.Number && h.Still }
 				return !g.Leaked && !slices.ContainsFunc(later[i], still)
 			})
 		}
@@ -146,34 +145,4 @@ func (w *World) counterparts(machines []*Machine) (copies []*Machine) {
 		copies = append(copies, w.Machine(m.name))
 	}
 	return copies
-}
-
-// inspectionLasts limits the simulated time of an inspection. It takes none, unless the processor is slow or busy.
-const inspectionLasts = time.Minute
-
-// inspect returns the waiters of each machine.
-func (w *World) inspect(machines []*Machine) ([][]machine.Waiter, error) {
-	waiters := make([][]machine.Waiter, len(machines))
-	for i, m := range machines {
-		if m.status != Running || !m.begun {
-			continue
-		}
-		m.process.Inspect()
-		m.told = true
-		m.schedule()
-		w.settle()
-		for end := w.Now() + inspectionLasts; m.process != nil; {
-			var done bool
-			if waiters[i], done = m.process.Waiters(); done {
-				break
-			}
-			if w.Now() >= end {
-				return nil, fmt.Errorf("%s did not finish a garbage collection in %v", m.name, inspectionLasts)
-			}
-			if err := w.Run(time.Millisecond); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return waiters, w.canceled()
 }

@@ -52,12 +52,19 @@ func (w *World) Connections() []Connection {
 
 // Listens reports whether the machine's program accepts TCP connections at a port.
 func (m *Machine) Listens(port int) bool {
+	return slices.ContainsFunc(m.listeners(), func(address netip.AddrPort) bool { return int(address.Port()) == port })
+}
+
+// listeners returns the addresses at which the machine's program accepts TCP connections.
+func (m *Machine) listeners() (addresses []netip.AddrPort) {
 	if m.process == nil {
-		return false
+		return nil
 	}
 	sockets, _ := m.process.Descriptors()
-	n := m.world.network
-	return slices.ContainsFunc(sockets, func(id network.Socket) bool {
-		return n.Status(id).State == network.Listening && int(n.LocalAddr(id).Port()) == port
-	})
+	for _, id := range sockets {
+		if n := m.world.network; n.Status(id).State == network.Listening {
+			addresses = append(addresses, n.LocalAddr(id))
+		}
+	}
+	return addresses
 }

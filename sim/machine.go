@@ -204,6 +204,8 @@ func (m *Machine) kernel() machine.Kernel {
 		Address: m.address,
 		Print:   m.print,
 
+		PrintValues: m.printValues,
+		IsPrinting:  m.isPrinting,
 		Interceptor: &m.calls,
 		Preempter:   &m.preempter,
 		Delayed:     m.delayed,

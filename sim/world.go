@@ -45,6 +45,8 @@ type Options struct {
 	// Follow, if not nil, replaces the delays that Machine.Preempt would draw, so that a run survives an edit which
 	// adds sites. The seed draws a machine's delays again once it has missed one of these, and after Follow.Until.
 	Follow *Recorded
+
+	printer *Printer
 }
 
 // Line is a line that a program printed.

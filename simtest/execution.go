@@ -34,6 +34,7 @@ type execution struct {
 	// recording is what a command wants to inspect, and response collects that.
 	recording simtestcore.Recording
 	response  simtestcore.Response
+	printer   *sim.Printer // for recording.Prints, or nil
 
 	mutex    sync.Mutex
 	verdicts []verdict.Verdict

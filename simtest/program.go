@@ -53,6 +53,9 @@ func (w *World) load(program string) sim.Program {
 		if x := w.execution.experiment; x != nil && err == nil {
 			loaded.Program = x.Probe(ctx, loaded.Program)
 		}
+		if err == nil {
+			loaded.Program, err = w.execution.withPrints(ctx, loaded.Program)
+		}
 		return err
 	})
 	w.execution.coverage.declare(loaded.declared)

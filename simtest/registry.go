@@ -130,6 +130,9 @@ func (w *World) loadServer(kind dependency.Registry) sim.Program {
 			}
 			return sim.Load(ctx, built)
 		})
+		if err == nil {
+			program, err = w.execution.withPrints(ctx, program)
+		}
 		return err
 	})
 	program.Env = kind.Server.Env

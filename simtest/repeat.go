@@ -5,6 +5,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,11 +36,28 @@ func (s *session) repeat(exchange run.Folder) error {
 	if err != nil {
 		return err
 	}
+	var values, notes strings.Builder
+	var printer *sim.Printer
+	if len(request.Prints.Lines) > 0 {
+		if printer, err = sim.NewPrinter(request.Prints, &values, &notes); err != nil {
+			return err
+		}
+	}
 	plan, moved := adapt(s.outer.Context(), record, &given)
 	s.outer.Run(fmt.Sprintf("seed=%d", a.seed), func(t *testing.T) { // the test may use its name
 		e := &execution{TB: t, given: given, follow: plan.Follow, quiet: true, recording: request.Recording}
-		e.response.Moved = moved
+		e.response.Moved, e.printer = moved, printer
+		defer func() { // also after Fatal
+			if e.response.Unanswered != "" {
+				err = e.response.Write(exchange)
+			}
+		}()
 		r := s.execute(a, e)
+		if printer != nil {
+			e.failAnswer(printer.CheckFound())
+			printer.NoteSilentLines()
+			e.response.Answer = sim.Answer{Text: values.String(), Notes: notes.String()}
+		}
 		if r.Failed() && (a.blameless || !r.Closed) {
 			t.Fatal(simtestcore.Describe(r.Failures()[0]))
 		}
@@ -76,7 +94,24 @@ func (e *execution) viewBefore(world *sim.World, next time.Duration) {
 	if at := e.recording.ViewAt; at != nil && *at < next && e.response.View == nil {
 		world.Skip(*at)
 		e.response.View = new(sim.ViewOf(world))
+		answer, err := world.Ask(e.recording.Question)
+		e.response.Answer = answer
+		e.failAnswer(err)
 	}
+}
+
+// failAnswer notes the first reason for which the request has no answer. It ignores nil.
+func (e *execution) failAnswer(err error) {
+	if err != nil && e.response.Unanswered == "" {
+		e.response.Unanswered = err.Error()
+	}
+}
+
+// withPrints returns a program with the requested prints.
+func (e *execution) withPrints(ctx context.Context, program sim.Program) (sim.Program, error) {
+	printing, err := e.printer.Add(ctx, program)
+	e.failAnswer(err)
+	return printing, err
 }
 
 // captureSend adds what the test has sent to the requested capture. The world captures only what programs send.

@@ -73,6 +73,7 @@ func newWorld(t *bubble, a *attempt, e *execution) *World {
 	if err != nil {
 		t.Fatal(err)
 	}
+	world.SetPrinter(e.printer)
 	if until := e.recording.CaptureUntil; until > 0 {
 		e.response.Capture = &trace.Capture{Until: until}
 		world.SetCapture(e.response.Capture)

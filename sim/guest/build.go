@@ -72,7 +72,8 @@ type Program struct {
 	// Shims lists the files in the user's folder of shims, relative to it and separated by commas.
 	Shims string
 
-	from origin // zero if it was not built
+	from   origin // zero if it was not built
+	module string // the content, if WithPrints has built it
 }
 
 // Read returns the module's bytes. It fails if the file has been replaced since it was built.
@@ -80,6 +81,9 @@ type Program struct {
 // The bytes may be a mapping of the file that all callers share. Do not modify them, and do not overwrite the file in
 // place while the process runs. It is safe to remove the file, or to rename another to its name.
 func (p Program) Read() ([]byte, error) {
+	if p.module != "" {
+		return []byte(p.module), nil
+	}
 	if content, ok := mapVerified(p.Path, p.SHA256); ok {
 		return content, nil
 	}

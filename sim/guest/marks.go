@@ -1,12 +1,14 @@
 package guest
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"maps"
 	"path"
+	"slices"
 
 	"muster/sim/internal/port"
 )
@@ -30,41 +32,72 @@ func markBlocks(source []byte, function string) []byte {
 		return source // the compiler reports it
 	}
 	var edits []edit
-	insert := func(at token.Pos, text string) { edits = append(edits, edit{at, at, text}) }
-	mark := func(statements []ast.Stmt) {
+	for _, e := range entrances(file) {
+		if e.beginsBlock {
+			edits = append(edits, e.insert(function+"();")...)
+		}
+	}
+	return fmt.Appendf(edited(set, source, edits), "\n//go:noinline\nfunc %s() {}\n", function)
+}
+
+// entrance is a place where a statement can be inserted, which then runs whenever the code at written is about to.
+type entrance struct {
+	written, at token.Pos
+	// end is set after an else. It is the end of the if statement that follows, and a block must enclose both.
+	end token.Pos
+	// beginsBlock is true for the first of several statements that always run together.
+	beginsBlock bool
+}
+
+func (e entrance) insert(statement string) []edit {
+	if e.end.IsValid() {
+		return []edit{{e.at, e.at, "{" + statement}, {e.end, e.end, "}"}}
+	}
+	return []edit{{e.at, e.at, statement}}
+}
+
+// entrances returns those of a file's statements, blocks and cases, in the order in which they are written.
+func entrances(file *ast.File) (all []entrance) {
+	add := func(opening token.Pos, statements []ast.Stmt) {
 		begins := true
 		for _, statement := range statements {
+			at := statement.Pos()
 			switch s := statement.(type) {
 			case *ast.CaseClause, *ast.CommClause:
 				return
 			case *ast.LabeledStmt:
 				if !endsBlock(s.Stmt) { // a goto leads here; the label of a loop must stay next to it
-					statement, begins = s.Stmt, true
+					at = s.Stmt.Pos()
+					begins = true
 				}
+				statement = s.Stmt
 			}
-			if _, empty := statement.(*ast.EmptyStmt); begins && !empty {
-				insert(statement.Pos(), function+"();")
+			if _, empty := statement.(*ast.EmptyStmt); !empty {
+				all = append(all, entrance{written: statement.Pos(), at: at, beginsBlock: begins})
 			}
 			begins = endsBlock(statement)
+		}
+		if len(statements) > 0 { // otherwise it may be the body of a switch
+			all = append(all, entrance{written: opening, at: opening + 1})
 		}
 	}
 	ast.Inspect(file, func(node ast.Node) bool {
 		switch n := node.(type) {
 		case *ast.BlockStmt:
-			mark(n.List)
+			add(n.Lbrace, n.List)
 		case *ast.CaseClause:
-			mark(n.Body)
+			add(n.Colon, n.Body)
 		case *ast.CommClause:
-			mark(n.Body)
+			add(n.Colon, n.Body)
 		case *ast.IfStmt:
 			if next, chained := n.Else.(*ast.IfStmt); chained {
-				insert(next.Pos(), "{"+function+"();")
-				insert(next.End(), "}")
+				all = append(all, entrance{written: next.Pos(), at: next.Pos(), end: next.End(), beginsBlock: true})
 			}
 		}
 		return true
 	})
-	return fmt.Appendf(edited(set, source, edits), "\n//go:noinline\nfunc %s() {}\n", function)
+	slices.SortStableFunc(all, func(a, b entrance) int { return cmp.Compare(a.written, b.written) })
+	return all
 }
 
 // endsBlock reports whether a statement contains other statements.

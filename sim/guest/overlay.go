@@ -111,7 +111,7 @@ func (o *overlay) write() (string, error) {
 // selected version, so the module graph stays the same.
 func (o *overlay) replaceModules() error {
 	file := cmp.Or(o.job.workspace(), o.job.goTest.ModFile, o.job.tools.Module)
-	text, err := os.ReadFile(file)
+	text, err := os.ReadFile(cmp.Or(o.Replace[file], file)) // it may have replaced other modules already
 	if err != nil {
 		return err
 	}

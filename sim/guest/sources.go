@@ -15,6 +15,8 @@ import (
 type Source struct {
 	// Path is where the file is. Name is what the program's stack traces call it.
 	Path, Name string
+	// IsOwn is true if its module is neither downloaded nor vendored.
+	IsOwn bool
 }
 
 // origin is what a program was built from. It is a plain value, so that two builds of one program are equal.
@@ -23,6 +25,13 @@ type origin struct {
 	goTest                 string // GoTest.key
 	reduction              string // Reduction.key
 	test                   bool
+}
+
+func (from origin) options() Options {
+	o := Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)}
+	_ = json.Unmarshal([]byte(from.goTest), &o.GoTest) // it is empty if nothing was set
+	_ = json.Unmarshal([]byte(from.reduction), &o.Reduction)
+	return o
 }
 
 // Importers returns the files of each package of the program that imports the given one, outside the standard library.
@@ -42,11 +51,7 @@ func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packag
 	if p.from == (origin{}) {
 		return nil, nil
 	}
-	from := p.from
-	o := Options{Package: from.pack, Test: from.test, Dir: from.dir, Cache: from.cache, Tags: strings.Fields(from.tags)}
-	_ = json.Unmarshal([]byte(from.goTest), &o.GoTest) // it is empty if nothing was set
-	_ = json.Unmarshal([]byte(from.reduction), &o.Reduction)
-	_, plan, err := planOf(ctx, o)
+	_, plan, err := planOf(ctx, p.from.options())
 	if err != nil {
 		return nil, fmt.Errorf("listing the sources of %s: %w", p.Name, err)
 	}
@@ -58,7 +63,7 @@ func (p Program) sources(ctx context.Context, wanted func(*listed) bool) (packag
 		for _, name := range pack.Selected {
 			file := filepath.Join(pack.Dir, name)
 			if _, err := os.Stat(file); err == nil && filepath.Ext(name) == ".go" { // a shim is elsewhere
-				files = append(files, Source{file, pack.tracePath() + "/" + name})
+				files = append(files, Source{file, pack.tracePath() + "/" + name, pack.own()})
 			}
 		}
 		packages = append(packages, files)

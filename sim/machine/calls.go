@@ -104,9 +104,6 @@ func exportRuntimeCalls(e exporter) {
 	exportStrings(e, "args", func(p *Process) []string { return p.arguments })
 	exportStrings(e, "environ", func(p *Process) []string { return p.environment })
 	e.add("random_get", "ii", func(p *Process, a arguments) errno {
-		if p.inspection.aborting {
-			return enosys
-		}
 		p.kernel.Random.Fill(p.bytes(a[0], a[1]))
 		return ok
 	})

@@ -1,44 +1,51 @@
 package machine
 
-// Waiter is a goroutine that has leaked or waits for a lock.
-type Waiter struct {
-	Goroutine int64
-	// Reason is what a stack trace says of it, such as "chan receive" or "sync.Mutex.Lock".
-	Reason string
+import "time"
+
+// Goroutine is a goroutine that an inspection has found.
+type Goroutine struct {
+	// Number and State are those of a stack trace. A State is "chan receive" or "sync.Mutex.Lock", for example.
+	Number int64
+	State  string
+	// Waited is how long it has been in that state, by the machine's monotonic clock.
+	Waited time.Duration
 	// Leaked is true if no goroutine that could run again can reach what it waits for.
 	Leaked bool
 	// Still is true if it has not run since an earlier inspection found it.
 	Still bool
-	// Stack holds up to 64 frames, the innermost first.
-	Stack []Frame
+	// Stack holds up to 64 frames, the innermost first. Creator is the go statement that started it.
+	Stack   []Frame
+	Creator Frame
 }
+
+// Inspection selects goroutines, in the encoding of guest/_library/runtime/sim_stacks.go.
+type Inspection uint64
+
+const (
+	// StuckGoroutines are those that have leaked or wait for a lock. Finding them takes a garbage collection.
+	StuckGoroutines Inspection = iota + 1
+	// AllGoroutines are all except the runtime's own.
+	AllGoroutines
+)
 
 // inspection collects the stacks that a program passes. It is not part of a frozen process.
 type inspection struct {
-	stack    []Frame
-	waiters  []Waiter
-	done     bool
-	aborting bool
+	stack []Frame
+	found []Goroutine
+	done  bool
 }
 
-// Inspect makes the program collect garbage in its next Run, and look for Waiters. That changes the program's later
-// behaviour, so use it on a copy.
-func (p *Process) Inspect() {
+// Inspect makes the program report goroutines in its next Run. That changes the program's later behaviour, so use it on
+// a copy.
+func (p *Process) Inspect(selected Inspection) {
 	p.inspection = inspection{done: p.watched == 0}
 	if p.watched != 0 {
-		p.putUint64(p.words+wordInspect, 1)
+		p.putUint64(p.words+wordInspect, uint64(selected))
 	}
 }
 
-// Abort ends the program in its next Run with a traceback of all goroutines. No signal does that on a simulated
-// machine, but the runtime throws if it is asked to reseed itself and gets no random bytes.
-func (p *Process) Abort() {
-	p.inspection.aborting = true
-	p.Reseed()
-}
-
-// Waiters returns the result of Inspect, or false if the program has not finished it.
-func (p *Process) Waiters() ([]Waiter, bool) { return p.inspection.waiters, p.inspection.done }
+// Inspected returns the result of Inspect, or false if the program has not finished it.
+func (p *Process) Inspected() ([]Goroutine, bool) { return p.inspection.found, p.inspection.done }
 
 // takeStack returns the frames that the program has passed since the last call.
 func (p *Process) takeStack() (stack []Frame) {
@@ -52,15 +59,27 @@ func exportStackCalls(e exporter) {
 		p.inspection.stack = append(p.inspection.stack, frame)
 		return 0
 	})
-	e.export("blocked", "Iiiii", "", func(p *Process, a arguments) uint64 {
-		p.inspection.waiters = append(p.inspection.waiters, Waiter{
-			Goroutine: int64(a[0]), Reason: string(p.bytes(a[1], a[2])), Leaked: a[3] != 0, Still: a[4] != 0,
-			Stack: p.takeStack(),
+	e.export("goroutine", "IiiIii", "", func(p *Process, a arguments) uint64 {
+		stack := p.takeStack()
+		last := len(stack) - 1
+		p.inspection.found = append(p.inspection.found, Goroutine{
+			Number: int64(a[0]), State: string(p.bytes(a[1], a[2])), Waited: time.Duration(a[3]),
+			Leaked: a[4] != 0, Still: a[5] != 0, Stack: stack[:last], Creator: stack[last],
 		})
 		return 0
 	})
 	e.export("inspected", "", "", func(p *Process, _ arguments) uint64 {
 		p.inspection.done = true
+		return 0
+	})
+	e.export("printing", "", "i", func(p *Process, _ arguments) uint64 {
+		if p.kernel.IsPrinting != nil && p.kernel.IsPrinting() {
+			return 1
+		}
+		return 0
+	})
+	e.export("print", "iiii", "", func(p *Process, a arguments) uint64 {
+		p.kernel.PrintValues(string(p.bytes(a[0], a[1])), string(p.bytes(a[2], a[3])))
 		return 0
 	})
 }

@@ -207,7 +207,7 @@ func (d *Difference) Explain(left, right string) string {
 			s.WriteString("  has ended\n")
 			continue
 		}
-		s.WriteString("  " + words.OneLine(each.record.table(highlight(each.record, each.other))) + "\n")
+		s.WriteString("  " + words.OneLine(each.record.LineWith(highlight(each.record, each.other))) + "\n")
 		lines(&s, each.after)
 	}
 	if d.BeganEarlier() {
@@ -229,14 +229,15 @@ func (d *Difference) BeganEarlier() bool {
 
 func lines(s *strings.Builder, records []Record) {
 	for _, r := range records {
-		s.WriteString("  " + words.OneLine(r.table(clipped(r.Describe()))) + "\n")
+		s.WriteString("  " + words.OneLine(r.LineWith(clipped(r.Describe()))) + "\n")
 	}
 }
 
 // Line returns the record with time and machine, for a table.
-func (r *Record) Line() string { return r.table(r.Describe()) }
+func (r *Record) Line() string { return r.LineWith(r.Describe()) }
 
-func (r *Record) table(what string) string {
+// LineWith is like Line, with another description.
+func (r *Record) LineWith(what string) string {
 	return fmt.Sprintf("%14.9fs  %-8s  %s", r.At.Seconds(), r.Machine, what)
 }
 

@@ -77,6 +77,10 @@ type Recording struct {
 	Trace trace.Level
 	// ViewAt, if not nil, is the moment of Response.View.
 	ViewAt *time.Duration
+	// Question is asked at that moment, for Response.Answer.
+	Question sim.Question
+	// Prints are added to the programs. What they print is Response.Answer.
+	Prints sim.Prints
 	// CaptureUntil, if not 0, is the end of Response.Capture.
 	CaptureUntil time.Duration
 	// ExplainFor, if not 0, is the CPU time for Response.Explanation, which can rank the code in Packages. The new run
@@ -105,6 +109,9 @@ type Response struct {
 	Moved   []string
 	View    *sim.View
 	Capture *trace.Capture
+	Answer  sim.Answer
+	// Unanswered says why there is no Answer.
+	Unanswered string
 	// Explanation is nil unless the run was reproduced and has failed.
 	Explanation *explanation.Explanation
 }
@@ -175,6 +182,9 @@ func Repeat(ctx context.Context, folder run.Folder, before run.Run, what Recordi
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("go test did not repeat %s of %s; run muster in that test's module, with its build tags in "+
 			"GOFLAGS:\n%s", test, origin.Package, cmp.Or(strings.TrimSpace(string(output)), fmt.Sprint(failed)))
+	}
+	if response.Unanswered != "" {
+		err = errors.New(response.Unanswered)
 	}
 	return response, cmp.Or(ctx.Err(), err)
 }

@@ -19,11 +19,9 @@ import (
 )
 
 // compare returns a report on a run and its repetition. If they differ, the report is an error with the code
-// exit.Unexpected. Edited programs may print other things; otherwise the runs must be identical bit for bit. kept is
-// true if the folder again stays.
-func compare(
-	ctx context.Context, original, again run.Folder, kept bool, before run.Run, notes []string,
-) (string, error) {
+// exit.Unexpected. Edited programs may print other things; otherwise the runs must be identical bit for bit.
+func (c Comparison) compare(ctx context.Context, again run.Folder, before run.Run, notes []string) (string, error) {
+	original := c.Original
 	exact := runner.SameRun(original, again)
 	if exact == nil {
 		return fmt.Sprintf("the same run, bit for bit: %d trace records, %s",
@@ -58,10 +56,13 @@ func compare(
 		return "", err
 	}
 	notes = append(notes, verdicts...)
-	if same {
-		notes = append(notes, compareLogs(original, again, before, kept)...)
+	change := "with the changed program, "
+	if len(c.Prints.Lines) > 0 { // they move the addresses in a stack trace, so logs say nothing
+		change = "with the prints in the current sources, "
+	} else if same {
+		notes = append(notes, compareLogs(original, again, before, c.Keep != "")...)
 	}
-	report := strings.Join(append([]string{"with the changed program, " + sentence}, notes...), "\n  ")
+	report := strings.Join(append([]string{change + sentence}, notes...), "\n  ")
 	if !same {
 		return "", exit.Unexpectedf("%s", report)
 	}

@@ -2,6 +2,7 @@
 package replay
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"muster/checker/exit"
 	"muster/internal/runner/execution"
@@ -17,9 +19,11 @@ import (
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
+	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/runfiles"
 	"muster/scenarios"
+	"muster/sim"
 	"muster/simtest/simtestcore"
 )
 
@@ -57,15 +61,37 @@ func CheckSimulated(before run.Run) error {
 		before.Replay)
 }
 
-// Compare repeats a run with the current sources, and returns a report if it has stayed the same. Otherwise the error
-// has the code exit.Unexpected. It keeps the new run in the folder keep, unless that is empty.
-func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (string, error) {
+// Comparison repeats a run with the current sources, and compares the two runs.
+type Comparison struct {
+	Original run.Folder
+	// Keep receives the new run, unless it is empty.
+	Keep run.Folder
+	// Prints are added to the programs, and Stdout receives their values.
+	Prints         sim.Prints
+	Stdout, Stderr io.Writer
+}
+
+// Run returns a report if the run has stayed the same. Otherwise the error has the code exit.Unexpected.
+func (c Comparison) Run(ctx context.Context) (string, error) {
+	original, keep := c.Original, c.Keep
 	before, err := runs.Read(original)
 	if err != nil || !simtestcore.Made(before) {
 		before, err = Read(original, "replay")
 	}
 	if err != nil {
 		return "", err
+	}
+	if err := CheckMachines(before, c.Prints.Machines); err != nil {
+		return "", fmt.Errorf("--machine: %w", err)
+	}
+	if err := (runs.Moment{Duration: c.Prints.From}).Within("--from", before.Lasted); err != nil {
+		return "", fmt.Errorf("%s: %w", original, err)
+	}
+	values := bufio.NewWriter(c.Stdout)
+	defer values.Flush()
+	printer, err := sim.NewPrinter(c.Prints, values, c.Stderr)
+	if err != nil {
+		return "", fmt.Errorf("--print %w", err)
 	}
 	if runs.SameFolder(original, keep) {
 		return "", fmt.Errorf("--out %s would overwrite the original run; choose another folder", keep)
@@ -83,13 +109,15 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 		again = run.Folder(scratch)
 	}
 	if simtestcore.Made(before) {
-		response, err := repeatTest(ctx, original, before, simtestcore.Recording{}, again, log)
+		response, err := repeatTest(ctx, original, before, simtestcore.Recording{Prints: c.Prints}, again, c.Stderr)
 		if err != nil {
 			return "", err
 		}
-		return compare(ctx, original, again, keep != "", before, response.Moved)
+		fmt.Fprint(c.Stdout, response.Answer.Text)
+		fmt.Fprint(c.Stderr, response.Answer.Notes)
+		return c.compare(ctx, again, before, response.Moved)
 	}
-	on, err := open.New(ctx, source.Of(before), log)
+	on, err := c.open(ctx, before, printer)
 	if err != nil {
 		return "", err
 	}
@@ -97,13 +125,43 @@ func Compare(ctx context.Context, original, keep run.Folder, log io.Writer) (str
 	if err != nil {
 		return "", err
 	}
-	switch err = Repeat(ctx, on, before, options, again); {
+	options.Printer = printer
+	switch err = errors.Join(Repeat(ctx, on, before, options, again), values.Flush()); {
 	case keep != "" && errors.Is(err, context.Canceled):
 		return "", exit.Failedf("interrupted: the partial run is kept in %s", keep)
 	case err != nil:
 		return "", err
 	}
-	return compare(ctx, original, again, keep != "", before, moved)
+	printer.NoteSilentLines()
+	return c.compare(ctx, again, before, moved)
+}
+
+// open returns the run's system, with the prints.
+func (c Comparison) open(ctx context.Context, before run.Run, printer *sim.Printer) (*open.System, error) {
+	on, err := open.New(ctx, source.Of(before), c.Stderr)
+	if err != nil || len(c.Prints.Lines) == 0 {
+		return on, err
+	}
+	defer progress.IfSlow(c.Stderr, "building the programs with the prints …")()
+	printing, err := on.Programs.WithPrints(ctx, printer)
+	if err != nil {
+		return nil, fmt.Errorf("--print: %w", err)
+	}
+	return on.WithPrograms(printing), nil
+}
+
+// CheckMachines returns an error unless a run has machines with these names.
+func CheckMachines(r run.Run, names []string) error {
+	var known []string
+	for _, m := range r.Machines {
+		known = append(known, m.Name)
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("unknown machine %q; choose one of %s", name, strings.Join(known, ", "))
+		}
+	}
+	return nil
 }
 
 // adapt prepares a run for the present programs, which may have been edited. It updates the lines that the run's faults

@@ -55,7 +55,11 @@ func (s Simulation) reportRunning(world *sim.World) {
 		}
 		names = append(names, m.Name())
 		if s.Goroutines {
-			s.printGoroutines(m)
+			stacks, err := m.Stacks()
+			if err != nil {
+				stacks = fmt.Sprintf("warning: %v\n", err)
+			}
+			fmt.Fprintln(s.Stderr, stacks)
 		}
 	}
 	hint := "; --goroutines prints the stacks"
@@ -65,32 +69,6 @@ func (s Simulation) reportRunning(world *sim.World) {
 	if len(names) > 0 {
 		fmt.Fprintf(s.Stderr, "%s %s still running at the end (--for %v)%s\n",
 			words.SomeOf(names), words.Were(len(names)), s.Limit, hint)
-	}
-}
-
-// printGoroutines prints each distinct stack of a program once.
-func (s Simulation) printGoroutines(m *sim.Machine) {
-	all, err := m.Goroutines()
-	if err != nil {
-		fmt.Fprintf(s.Stderr, "warning: %v\n", err)
-	}
-	var stacks []string
-	numbers := map[string][]int64{}
-	for _, g := range all {
-		stack := "[" + g.State + "]:"
-		for _, frame := range g.Stack {
-			stack += fmt.Sprintf("\n    %s\n    \t%s", frame.Function, frame.Site())
-		}
-		if numbers[stack] = append(numbers[stack], g.Number); len(numbers[stack]) == 1 {
-			stacks = append(stacks, stack)
-		}
-	}
-	for _, stack := range stacks {
-		more := ""
-		if n := len(numbers[stack]); n > 1 {
-			more = fmt.Sprintf(" and %d more", n-1)
-		}
-		fmt.Fprintf(s.Stderr, "%s: goroutine %d%s %s\n", m.Name(), numbers[stack][0], more, stack)
 	}
 }
 

@@ -234,15 +234,9 @@ func (b *Binary) boot(world *sim.World, s Selection) (*sim.Machine, error) {
 // stillRunning describes a program that has not ended.
 func stillRunning(m *sim.Machine, after time.Duration) []string {
 	lines := []string{fmt.Sprintf("muster: the test binary was still running after %v", after)}
-	goroutines, err := m.Goroutines()
+	stacks, err := m.Stacks()
 	if err != nil {
 		return append(lines, "muster: "+err.Error())
 	}
-	for _, g := range goroutines {
-		lines = append(lines, "", fmt.Sprintf("goroutine %d [%s]:", g.Number, g.State))
-		for _, frame := range g.Stack {
-			lines = append(lines, frame.Function, "\t"+frame.Site())
-		}
-	}
-	return lines
+	return append(lines, strings.Split("\n"+strings.TrimSpace(stacks), "\n")...)
 }

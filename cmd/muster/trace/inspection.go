@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"muster/cmd/muster/replay"
 	"muster/internal/runner/execution"
@@ -32,6 +34,8 @@ type Inspection struct {
 	Level trace.Level
 	// Until is the moment whose state to print. If it is nil, the whole run is repeated and no state is printed.
 	Until *runs.Moment
+	// Question, unless it is empty, is answered at that moment instead.
+	Question sim.Question
 	// Checkpoints prints the number of checkpoints.
 	Checkpoints    bool
 	Stdout, Stderr io.Writer
@@ -48,6 +52,10 @@ func (in Inspection) Run(ctx context.Context) error {
 	}
 	if err != nil {
 		return fmt.Errorf("cannot inspect %s: %w", in.Folder, err)
+	}
+	asked, err := in.Question.Machines()
+	if err := cmp.Or(err, replay.CheckMachines(before, asked)); err != nil {
+		return err
 	}
 	scratch, err := os.MkdirTemp("", "muster-visit-")
 	if err != nil {
@@ -148,6 +156,10 @@ func (in Inspection) printState(ctx context.Context, before run.Run, scratch run
 	if !ok {
 		return errors.New("only simulated runs can be inspected")
 	}
+	if !in.Question.IsEmpty() {
+		answer, err := stage.World().Ask(in.Question)
+		return errors.Join(err, in.printAnswer(answer))
+	}
 	s := state{
 		folder: in.Folder, before: before, at: at, world: sim.ViewOf(stage.World()), injected: running.Injections(),
 	}
@@ -167,12 +179,14 @@ func (in Inspection) printStateOfTest(ctx context.Context, before run.Run, scrat
 	if err = cmp.Or(err, in.Until.Within("--until", before.Lasted)); err != nil {
 		return fmt.Errorf("%s: %w", in.Folder, err)
 	}
-	response, err := replay.ReproduceTest(ctx, in.Folder, before, simtestcore.Recording{ViewAt: &at}, scratch,
-		in.Stderr)
+	what := simtestcore.Recording{ViewAt: &at, Question: in.Question}
+	response, err := replay.ReproduceTest(ctx, in.Folder, before, what, scratch, in.Stderr)
 	if err != nil {
 		return err
 	} else if response.View == nil {
 		return fmt.Errorf("%s: the test now ends before %v", in.Folder, in.Until)
+	} else if !in.Question.IsEmpty() {
+		return in.printAnswer(response.Answer)
 	}
 	s := state{folder: in.Folder, before: before, at: *in.Until, world: *response.View}
 	for _, fault := range plan.Injections {
@@ -186,6 +200,15 @@ func (in Inspection) printStateOfTest(ctx context.Context, before run.Run, scrat
 		s.injected = append(s.injected, fault)
 	}
 	return s.write(in.Stdout)
+}
+
+func (in Inspection) printAnswer(a sim.Answer) error {
+	fmt.Fprint(in.Stderr, a.Notes)
+	if a.Text != "" && utf8.ValidString(a.Text) && !strings.HasSuffix(a.Text, "\n") {
+		a.Text += "\n" // a binary answer, such as a profile, must stay as it is
+	}
+	_, err := io.WriteString(in.Stdout, a.Text)
+	return err
 }
 
 // abandon ends a paused run, completes its trace file and closes its stage.

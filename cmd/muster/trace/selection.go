@@ -33,9 +33,17 @@ type selector struct {
 	filter trace.Filter
 }
 
-func (s Selection) parse() (selector, error) {
+// Check returns an error if the selection ends before it begins.
+func (s Selection) Check() error {
 	if s.To.Duration != 0 && s.To.Duration < s.From.Duration {
-		return selector{}, fmt.Errorf("--to %v must not be before --from %v", s.To, s.From)
+		return fmt.Errorf("--to %v must not be before --from %v", s.To, s.From)
+	}
+	return nil
+}
+
+func (s Selection) parse() (selector, error) {
+	if err := s.Check(); err != nil {
+		return selector{}, err
 	}
 	filter := trace.Filter{Machines: s.Machines, From: s.From.Duration, To: s.To.Duration}
 	for _, name := range s.Kinds {

@@ -64,6 +64,7 @@ func (s *Stage) take(past *sim.Snapshot, seed uint64, remembered []byte, recorde
 	world.SetAsserted(s.asserted)
 	world.SetOutput(s.printed)
 	world.SetDelayed(s.recordDelay)
+	world.SetPrinter(s.options.Printer)
 	return nil
 }
 

@@ -49,6 +49,8 @@ type Options struct {
 	CallSites bool
 	// Follow is the world's sim.Options.Follow.
 	Follow *sim.Recorded
+	// Printer, if not nil, receives the values that programs print; see Programs.WithPrints.
+	Printer *sim.Printer
 }
 
 // Stage executes one run on simulated machines. Create one with New for each run, and use it from one goroutine.
@@ -169,6 +171,7 @@ func (s *Stage) Boot(
 	s.world.SetAsserted(s.asserted)
 	s.world.SetCapture(s.options.Capture)
 	s.world.SetDelayed(s.recordDelay)
+	s.world.SetPrinter(s.options.Printer)
 	machines, err := s.bootNodes(deployment)
 	if err != nil {
 		return nil, err

@@ -29,17 +29,17 @@ func (f Files) Convert(selected Files, built System, folder string) Files {
 				changes[name] = source
 			}
 		case isGo(name):
-			changes[neutral(name)] = unconstrained(source, folder+"/"+name)
+			changes[Neutral(name)] = unconstrained(source, folder+"/"+name)
 		default: // an assembly file without functions allows declarations without bodies
-			changes[neutral(name)] = []byte{'\n'}
+			changes[Neutral(name)] = []byte{'\n'}
 		}
 	}
 	return changes
 }
 
-// neutral returns a name that no longer ends in a system's, and sorts as before: the order of files is the order of
+// Neutral returns a name that no longer ends in a system's, and sorts as before: the order of files is the order of
 // initialization, and of tests.
-func neutral(name string) string {
+func Neutral(name string) string {
 	renamed := strings.Replace(name, ".", "_.", 1)
 	if IsTest(name) && !IsTest(renamed) {
 		return strings.TrimSuffix(renamed, ".go") + "_test.go"

@@ -64,15 +64,19 @@ func beforeIdle(_, _ int64) (gp *g, otherReady bool) {
 		machine.until = pollUntil
 		machineCheckPause()
 		machinePause()
+		if machine.inspect == inspectAll { // before any goroutine wakes
+			machine.inspect = 0
+			machineInspect(inspectAll)
+		}
 		if machine.reseed != 0 {
 			machine.reseed = 0
 			machineReseed()
 		}
 		// Timers usually come before sockets. With both in the run queue, the shuffle decides.
 		woken := machine.shuffle != 0 && machineWake()
-		if machine.inspect != 0 {
+		if machine.inspect == inspectStuck {
 			machine.inspect, woken = 0, true
-			go machineInspect()
+			go machineInspectStuck()
 		}
 		if machine.signals != 0 {
 			machineSignals()

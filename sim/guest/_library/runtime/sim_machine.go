@@ -29,7 +29,7 @@ type machineWords struct {
 	slow    uint64 // report the hits of sites whose keys' upper halves are below this
 	changes uint64 // differs whenever machineSkips is out of date
 	shuffle uint64 // non-zero: shuffle the run queue, with this salt
-	inspect int64  // non-zero: run machineInspect
+	inspect int64  // non-zero: report goroutines
 
 	instant int64 // the true time at which the program was resumed, for machineCount; written by the simulator
 }

@@ -66,7 +66,7 @@ var machineSkips struct {
 func machinePoint() {
 	gp := getg()
 	mp := gp.m
-	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" {
+	if gp != mp.curg || mp.locks != 0 || mp.mallocing != 0 || mp.dying != 0 || mp.preemptoff != "" || gp.isPrinting() {
 		return
 	}
 	// Walk up to the program's own code. Depths stay valid if the stack moves.

@@ -40,6 +40,9 @@ const maxSubjects = 1 << 17
 
 // machineCount returns how often it has been called with a subject at this instant, from 1 on.
 func machineCount(subject uint64) uint32 {
+	if getg().isPrinting() {
+		return 0
+	}
 	counts := &machineCounts
 	if counts.instant != machine.instant {
 		counts.clear()

@@ -68,6 +68,9 @@ func casgstatus(gp *g, from, to uint32) {
 	if !gp.atomicstatus.CompareAndSwap(from, to) {
 		systemstack(func() { throw("casgstatus: the goroutine has another status") })
 	}
+	if from == _Grunning && to == _Gwaiting { // Go notes the time only when it collects garbage
+		gp.waitsince = machine.mono
+	}
 	if gp.bubble != nil {
 		systemstack(func() { gp.bubble.changegstatus(gp, from, to) })
 	}

@@ -8,14 +8,14 @@ package runtime
 //go:noescape
 func machine_frame(function, file string, line int32)
 
-// machine_blocked reports the goroutine whose frames were just passed. still is true if it has not run since the last
-// report.
+// machine_goroutine reports the goroutine whose frames were just passed, followed by the frame that started it. still
+// is true if it has not run since the last report.
 //
-//go:wasmimport schedule blocked
+//go:wasmimport schedule goroutine
 //go:noescape
-func machine_blocked(goroutine uint64, reason string, leaked, still bool)
+func machine_goroutine(goroutine uint64, state string, waited int64, leaked, still bool)
 
-// machine_inspected reports that machineInspect has finished.
+// machine_inspected reports that an inspection has finished.
 //
 //go:wasmimport schedule inspected
 func machine_inspected()
@@ -32,29 +32,58 @@ func machineStack(gp *g) {
 		n = gcallers(gp, 0, stackPCs[:])
 	}
 	for _, pc := range stackPCs[:n] {
-		if f := findfunc(pc); f.valid() {
-			inlined, frame := newInlineUnwinder(f, max(pc-1, f.entry()))
-			file, line := inlined.fileLine(frame)
-			machine_frame(inlined.srcFunc(frame).name(), file, int32(line))
-		}
+		machinePassFrame(pc)
 	}
+}
+
+// machinePassFrame passes the frame of a return address to the simulator, and reports whether there is one.
+func machinePassFrame(pc uintptr) bool {
+	f := findfunc(pc)
+	if f.valid() {
+		inlined, frame := newInlineUnwinder(f, max(pc-1, f.entry()))
+		file, line := inlined.fileLine(frame)
+		machine_frame(inlined.srcFunc(frame).name(), file, int32(line))
+	}
+	return f.valid()
 }
 
 // reported marks the waitsince of a goroutine. The scheduler clears that field when the goroutine runs.
 const reported = -1
 
-// machineInspect reports the goroutines that have leaked or wait for a lock.
-func machineInspect() {
+// The values of machineWords.inspect.
+const (
+	inspectStuck = iota + 1
+	inspectAll
+)
+
+// machineInspectStuck reports the goroutines that have leaked or wait for a lock.
+func machineInspectStuck() {
 	goroutineLeakGC()
+	machineInspect(inspectStuck)
+}
+
+func machineInspect(selected int64) {
 	mp := acquirem()
 	forEachGRace(func(gp *g) {
 		status := readgstatus(gp)
-		leaked := status == _Gleaked
-		if (leaked || status == _Gwaiting && gp.waitreason.isMutexWait()) && !isSystemGoroutine(gp, false) {
-			machineStack(gp)
-			machine_blocked(gp.goid, gp.waitreason.String(), leaked, gp.waitsince == reported)
-			gp.waitsince = reported
+		isLeaked, isWaiting := status == _Gleaked, status == _Gwaiting
+		isSelected := selected == inspectAll || gp.waitreason.isMutexWait()
+		isWanted := isWaiting && isSelected
+		if !isLeaked && !isWanted {
+			return
 		}
+		if isSystemGoroutine(gp, false) {
+			return
+		}
+		if machineStack(gp); !machinePassFrame(gp.gopc) {
+			machine_frame("", "", 0)
+		}
+		state := gp.waitreason.String()
+		if state == "" {
+			state = gStatusStrings[status]
+		}
+		machine_goroutine(gp.goid, state, machine.mono-gp.waitsince, isLeaked, gp.waitsince == reported)
+		gp.waitsince = reported
 	})
 	releasem(mp)
 	machine_inspected()
