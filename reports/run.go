@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"html/template"
@@ -128,6 +129,16 @@ type runPage struct {
 
 // NextSeed returns the seed that a served page suggests for a fork.
 func (p runPage) NextSeed() uint64 { return p.Run.Seed + 1 }
+
+// SampleRequest returns the form of a request to the first machine, for a served page.
+func (p runPage) SampleRequest() string {
+	if len(p.Run.Machines) == 0 {
+		return ""
+	}
+	first := p.Run.Machines[0]
+	_, port, _ := strings.Cut(first.Address, ":")
+	return first.Name + ":" + cmp.Or(port, "PORT") + "/path"
+}
 
 type pair struct{ Name, Value string }
 

@@ -3,6 +3,7 @@ package reports
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -61,6 +62,17 @@ func TestDecodingAndForkingInABrowser(t *testing.T) {
 		v.set("call", "")
 
 		v.set("at", "13")
+		ask := func(field, text, want string) {
+			v.run(fmt.Sprintf(`Object.assign(document.querySelector("[name=%s]"), {value: %q}).focus()`, field, text))
+			v.press(kb.Enter)
+			await(t, ctx, "#timeline-reruns:not([aria-busy]) pre")
+			v.sees("reruns", want)
+		}
+		ask("stacks", "n3", "n3: goroutine 1 [select, ")
+		ask("request", "n3:8848/nacos/v1/ns/operator/metrics", `{"status":"UP"}`)
+		ask("request", "--help", "the request must be")
+		ask("instance", v.run(`document.querySelector("#timeline-instances option").value`), "register")
+
 		v.run(`document.querySelector("[name=seed]").value = "011"`)
 		v.follow("Fork the run")
 		await(t, ctx, "#timeline-forks a, #timeline-reruns :is(.fail, .bad)")

@@ -110,6 +110,10 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, f
 		return []string{"report", folder, "--around", at}, "", nil
 	case "world":
 		return []string{"replay", folder, "--until", at}, "", nil
+	case "stacks", "request":
+		return []string{"replay", folder, "--until", at, "--" + action + "=" + r.PostFormValue(action)}, "", nil
+	case "instance":
+		return []string{"trace", folder, "--instance=" + r.PostFormValue(action)}, "", nil
 	case "trace":
 		arguments = []string{"replay", folder, "--from", at}
 		if machine := r.PostFormValue("machine"); machine != "" {
@@ -126,6 +130,7 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, f
 		return []string{"fork", folder, "--at", at, "--seed", fmt.Sprint(seed), "--out", filepath.Join(s.forks, out)},
 			string(runs.Folder(out, seed, filepath.Base(absolute))), err
 	default:
-		return nil, "", fmt.Errorf("unknown action %q; choose fork, trace, world or messages", action)
+		return nil, "", fmt.Errorf("unknown action %q; choose fork, trace, world, messages, stacks, request or instance",
+			action)
 	}
 }

@@ -66,7 +66,7 @@ func TestServeRefuses(t *testing.T) {
 		{page, world, []string{"Origin", "null"}, 403, "only this server's own pages"},
 		{page, world, []string{"Sec-Fetch-Site", "cross-site"}, 403, "cross-origin"},
 		{page + "?" + world, "", nil, 200, "Timeline"},
-		{page, "action=prune&at=1s", nil, 400, "choose fork, trace, world or messages"},
+		{page, "action=prune&at=1s", nil, 400, "choose fork, trace, world, messages, stacks"},
 		{page, "action=world&at=soon", nil, 400, "the time must be a duration"},
 		{page, "action=fork&at=1s&seed=-1", nil, 400, "the seed must be a whole number"},
 		{"/runs/", world, nil, 404, ""},

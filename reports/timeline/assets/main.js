@@ -87,6 +87,7 @@ class Timeline {
       node: selected?.node || selected?.to || state.focus?.node || run.evidence[0]?.node || wrong?.node,
       service: subject?.item?.service ?? subject?.service, item: subject?.item,
     }));
+    if (selected && part("reruns")) askAbout(part("reruns"), selected);
     if (part("decode")) part("decode").hidden = decodedAt(run, at);
   }
 
@@ -280,6 +281,7 @@ function answerControls(timeline) {
   offer("node", [...run.nodes, ...run.applications]);
   offer("call", run.operations.map((op) => op.call));
   offer("call", run.messages.map((message) => message.protocol));
+  if (part("instances")) offer("instances", run.items.map((item) => item.address));
   for (const name of FILTERS) part(name).onchange = () => timeline.filter();
   let typing;
   part("search").oninput = () => {

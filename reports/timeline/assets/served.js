@@ -3,13 +3,22 @@
 function offerReruns(form, state, remember) {
   const result = form.querySelector("[role=status]");
   const show = (...parts) => result.replaceChildren(element("div", {}, parts));
+  // Enter would otherwise press the first button, and fork the run.
+  form.onkeydown = ({ key, target }) => {
+    const own = key === "Enter" && target.name && form.querySelector(`button[value=${target.name}]`);
+    if (!own) return true;
+    form.requestSubmit(own);
+    return false;
+  };
   form.onsubmit = async (event) => {
     event.preventDefault();
     if (form.ariaBusy) return;
     const action = event.submitter.value;
     const moment = state.at / 1e6;
     const at = `${moment.toFixed(6)}s`;
-    const body = new URLSearchParams({ action, at, seed: form.elements.seed.value, machine: state.filters.node });
+    const body = new URLSearchParams({
+      ...Object.fromEntries(new FormData(form)), action, at, machine: state.filters.node,
+    });
     const request = new AbortController();
     const elapsed = element("span", { ariaHidden: "true" });
     const printed = element("pre", { hidden: true });
@@ -41,6 +50,13 @@ function offerReruns(form, state, remember) {
     }
   };
   linkForks();
+}
+
+// askAbout makes the form's questions refer to the machine and the instance of a mark.
+function askAbout(form, { node, item }) {
+  const { stacks, instance } = form.elements;
+  if ([...stacks?.options ?? []].some(({ value }) => value === node)) stacks.value = node;
+  if (instance && item) instance.value = item.address;
 }
 
 // resultOf returns the last of a response's JSON lines. It passes the strings before it to progress as they arrive.
