@@ -186,11 +186,19 @@ func TestNodesThatAreTwoLinksApart(t *testing.T) {
 			registers("c1", subject, 1, 1.1).heartbeats("c1", subject, 5, until).observes("n1", 7, until, subject)
 	}
 	lacks := func(from, to float64) *sketch { return served(190).observes("n2", from, to) }
+	retaining := func(services, copies float64) *sketch {
+		s := lacks(50, 51).promising()
+		s.in.Bounds.Retained = at(services)
+		s.in.Bounds.RetainedCopies = at(copies)
+		return s
+	}
 	checkExamples(t, NoLoss, []example{
 		{"the other end lists it", served(190).observes("n2", 7, 190, subject).detouring(), Holds, ""},
 		{"it drops it", lacks(100, 101).detouring(), Violated, "n2"},
 		{"the system takes no detours", lacks(100, 101).promising(), Holds, ""},
 		{"but keeps a copy for a while", lacks(50, 51).promising(), Violated, "n2"},
+		{"however soon it removes empty services", retaining(20, 60), Violated, "n2"},
+		{"unless a setting shortens that", retaining(60, 20), Holds, ""},
 		{"a system promises less", lacks(25, 101), Holds, ""},
 		{"the second link is cut", lacks(120, 121).onLinks(run.KindPartition, 60, 200, "n3", "n2").detouring(),
 			Holds, ""},

@@ -82,9 +82,10 @@ type Effect struct {
 	MaxLease time.Duration
 	// Orphaned, if not zero, is how long nodes keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration
-	// Retained, if not zero, is the shortest time for which nodes keep empty services, unused overrides and the
-	// connections of a lost node.
+	// Retained, if not zero, is the shortest time for which nodes keep empty services and unused overrides.
 	Retained time.Duration
+	// RetainedCopies, if not zero, is the shortest time for which nodes keep the connections of a lost node.
+	RetainedCopies time.Duration
 	// EmptyService and UnusedOverride are how much longer than usual nodes may keep such services and overrides.
 	EmptyService, UnusedOverride time.Duration
 	// KeepsServices is set if nodes may keep empty services for ever.

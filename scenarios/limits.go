@@ -93,6 +93,7 @@ var limits = map[string]Limit{
 	"load.scripted.actions.every":   interval,
 	"load.scripted.actions.weight":  {Most: 1e9},
 	"bounds.retained":               {Most: float64(time.Minute)},
+	"bounds.retained_copies":        {Most: float64(time.Minute)},
 	"bounds.extra_trips":            {Most: 1e6},
 	"bounds.min_operations":         {Most: 1e9},
 	"load.zones":                    {Most: MaxNodes},

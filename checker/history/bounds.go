@@ -26,6 +26,7 @@ import (
 //	ExpirySlack 8 s        5 s between two checks, 1.1 s sync, 0.6 s view: at most 6.8 s were seen
 //	Orphaned 180 s         the server's own limit, nacos.naming.client.expired.time
 //	Retained 60 s          the server's own limits, nacos.naming.clean.*.expired-time
+//	RetainedCopies 60 s    a third of Orphaned, the server's own limit
 //	EmptyService 135 s     Retained, 60 s between two checks, and 15 s to replicate the removal
 //	UnusedOverride 75 s    Retained, 5 s between two checks, and 10 s to replicate the removal
 //	ProbedDown 10 s        7 s between the first two checks, 5 s later, at most; 0.5 s for the check, 1 s for Raft,
@@ -46,6 +47,7 @@ func DefaultBounds() Bounds {
 		ExpirySlack:    8 * time.Second,
 		Orphaned:       3 * time.Minute,
 		Retained:       time.Minute,
+		RetainedCopies: time.Minute,
 		EmptyService:   135 * time.Second,
 		UnusedOverride: 75 * time.Second,
 		ProbedDown:     10 * time.Second,
@@ -74,6 +76,7 @@ func (b Bounds) OrDefaults() Bounds {
 		MaxLease:       b.MaxLease,
 		Orphaned:       cmp.Or(b.Orphaned, defaults.Orphaned),
 		Retained:       cmp.Or(b.Retained, defaults.Retained),
+		RetainedCopies: cmp.Or(b.RetainedCopies, defaults.RetainedCopies),
 		EmptyService:   cmp.Or(b.EmptyService, defaults.EmptyService),
 		UnusedOverride: cmp.Or(b.UnusedOverride, defaults.UnusedOverride),
 		ExtraTrips:     b.ExtraTrips,
@@ -166,12 +169,13 @@ type Bounds struct {
 	MaxLease time.Duration `json:"max_lease_ns,omitempty"`
 	// Orphaned: how long nodes may keep the instances of the connections at a node that they have lost.
 	Orphaned time.Duration `json:"orphaned_ns,omitempty"`
-	// Retained: how long nodes keep an empty service, the overrides of an instance that has left, and the connections
-	// of a node from which they are cut off, at least.
+	// Retained: how long nodes keep an empty service, and the overrides of an instance that has left, at least.
 	Retained time.Duration `json:"retained_ns,omitempty"`
 	// EmptyService and UnusedOverride: how long nodes keep such a service and such overrides at most.
 	EmptyService   time.Duration `json:"empty_service_ns,omitempty"`
 	UnusedOverride time.Duration `json:"unused_override_ns,omitempty"`
+	// RetainedCopies: how long nodes keep the connections of a node from which they are cut off, at least.
+	RetainedCopies time.Duration `json:"retained_copies_ns,omitempty"`
 	// ExtraTrips is how many more round trips than usual a change may take, as with small messages between nodes.
 	ExtraTrips int `json:"extra_trips,omitempty"`
 	// ProbedDown and ProbedUp limit the time to detect that a server stopped or resumed listening. Nacos checks every 1

@@ -135,6 +135,8 @@ func TestEffectsOfSettings(t *testing.T) {
 			effect{Orphaned: 600 * s, MaxLease: 600 * s, Unchecked: []string{"nacos.new"}, Settling: 30 * s}},
 		{"nacos", tuning{Settings: settings{"nacos.naming.clean.empty-service.expired-time": "20000"}},
 			effect{Retained: 20 * s, MaxLease: 180 * s, Settling: 30 * s}},
+		{"nacos", tuning{Settings: settings{"nacos.naming.client.expired.time": "20000"}},
+			effect{RetainedCopies: 20 * s, Orphaned: 20 * s, MaxLease: 20 * s, Settling: 30 * s}},
 		{"nacos", tuning{Settings: settings{"nacos.core.member.fail-access-cnt": "5"}},
 			effect{Recovery: 16 * s, MaxLease: 180 * s, Settling: 30 * s}},
 		{"r-nacos", tuning{Settings: settings{"RNACOS_NAMING_HEALTH_TIMEOUT_SECOND": "40"}},

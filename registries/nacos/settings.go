@@ -216,8 +216,11 @@ func assess(r *manual.Reading, likeNacos bool) (registries.Effect, error) {
 		max(r.Settling-usualLoadRetry, 0) + 4*longer(electionTimeout, 5*time.Second) +
 		8*time.Second*time.Duration(min(max(r.Number(failuresAllowed, 3)-3, 0), 1000))
 	age := func(name string) time.Duration { return r.Time(name, time.Millisecond, time.Minute) }
-	if shortest := min(age(emptyServiceAge), age(metadataAge), age(clientExpiry)); shortest < time.Minute {
+	if shortest := min(age(emptyServiceAge), age(metadataAge)); shortest < time.Minute {
 		r.Retained = shortest
+	}
+	if age(clientExpiry) < time.Minute {
+		r.RetainedCopies = age(clientExpiry)
 	}
 	r.EmptyService = longer(emptyServiceAge, time.Minute) + longer(serviceChecks, time.Minute)
 	r.UnusedOverride = longer(metadataAge, time.Minute) + longer(metadataChecks, 5*time.Second)

@@ -47,14 +47,14 @@ func (all leases) Sign(node int, v facts.View) *facts.Action {
 }
 
 // keptWithConnection returns the sign of life from which a node must count in a view, given that of its own lease.
-// With keepsCopies, the signs that the connection's node has got count too, even behind a cut, until Bounds.Retained
-// may have passed.
+// With keepsCopies, the signs that the connection's node has got count too, even behind a cut, until
+// Bounds.RetainedCopies may have passed.
 func (m *Model) keptWithConnection(i *Instance, sign *facts.Action, v facts.View) *facts.Action {
 	const verificationGap = 15 * time.Second // the copy's age counts from a verification, which may precede the sign
 	if sign == nil || !i.HasConnection || !m.keepsCopies {
 		return sign
 	}
-	if v.Answered >= m.Soonest(sign.Invoked, m.Bounds.Retained-verificationGap) {
+	if v.Answered >= m.Soonest(sign.Invoked, m.Bounds.RetainedCopies-verificationGap) {
 		return sign
 	}
 	for n := facts.Sent(i.Actions, sign.Invoked); n < facts.Sent(i.Actions, v.Asked); n++ {

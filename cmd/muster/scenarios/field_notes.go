@@ -537,8 +537,10 @@ var notes = withObjectives(map[string]note{
 		says: "When nodes remove a silent HTTP instance at the latest, whatever lease it has."},
 	"bounds.orphaned": withDefault("How long nodes may keep the gRPC instances of a node that they have lost.",
 		bounds.Orphaned),
-	"bounds.retained": withDefault("How long nodes keep an empty service, the overrides of a departed instance, "+
-		"and the gRPC instances of a node from which they are cut off, at least.", bounds.Retained),
+	"bounds.retained": withDefault("How long nodes keep an empty service, and the overrides of a departed instance, "+
+		"at least.", bounds.Retained),
+	"bounds.retained_copies": withDefault("How long nodes keep the gRPC instances of a node from which they are cut "+
+		"off, at least.", bounds.RetainedCopies),
 	"bounds.empty_service": withDefault("How long nodes keep an empty service at most.", bounds.EmptyService),
 	"bounds.recover": withDefault("How long a provider may stay unlisted, or a consumer out of date, without a fault.",
 		bounds.Recover),

@@ -96,6 +96,8 @@ func anyOf(effects []registries.Effect, scenario scenarios.Scenario) registries.
 		longestCap = max(longestCap, e.MaxLease)
 		all.Differs = all.Differs || e.Keeps != effects[0].Keeps
 		all.Retained = min(cmp.Or(all.Retained, usual.Retained), cmp.Or(e.Retained, usual.Retained))
+		all.RetainedCopies = min(cmp.Or(all.RetainedCopies, usual.RetainedCopies),
+			cmp.Or(e.RetainedCopies, usual.RetainedCopies))
 		all.Trips = max(all.Trips, e.Trips)
 		all.Push = max(all.Push, e.Push)
 		all.EmptyService = max(all.EmptyService, e.EmptyService)
@@ -187,9 +189,13 @@ func Bounds(s scenarios.Scenario, effect registries.Effect, written history.Boun
 	raise(&bounds.ExpirySlack, written.ExpirySlack, usual.ExpirySlack, usual.ExpirySlack+effect.Slack)
 	raise(&bounds.Orphaned, written.Orphaned, usual.Orphaned, effect.Orphaned)
 	raise(&bounds.Converge, written.Converge, usual.Converge, usual.Converge+effect.Recovery)
-	if written.Retained == 0 && 0 < effect.Retained && effect.Retained < usual.Retained {
-		bounds.Retained = effect.Retained
+	lower := func(bound *time.Duration, written, present, needed time.Duration) {
+		if written == 0 && 0 < needed && needed < present {
+			*bound = needed
+		}
 	}
+	lower(&bounds.Retained, written.Retained, usual.Retained, effect.Retained)
+	lower(&bounds.RetainedCopies, written.RetainedCopies, usual.RetainedCopies, effect.RetainedCopies)
 	bounds.ExtraTrips = cmp.Or(written.ExtraTrips, max(bounds.ExtraTrips, min(effect.Trips, maxTrips)))
 	// Unless they are set, Detect and Elect follow Converge, and Detect also the cluster's size.
 	following := bounds.OrDefaults()

@@ -315,3 +315,15 @@ func TestNacos1GetsNoAdviceToTryASettingThatItLacks(t *testing.T) {
 	assert.Zero(t, fitted.Bounds.MaxLease)
 	assert.Contains(t, omitted, run.Omission{Kind: run.NotApplied, What: name, Why: "Nacos has it only since 2.0.3"})
 }
+
+func TestEachTimeOfRetentionFollowsItsOwnSetting(t *testing.T) {
+	const s = time.Second
+	for name, want := range map[string][2]time.Duration{
+		"nacos.naming.client.expired.time":              {60 * s, 20 * s},
+		"nacos.naming.clean.empty-service.expired-time": {20 * s, 60 * s},
+	} {
+		fitted, _ := tuned(t, Spec{}, "cluster: {settings: {"+name+": 20000}}")
+		bounds := fitted.Bounds.OrDefaults()
+		assert.Equal(t, want, [2]time.Duration{bounds.Retained, bounds.RetainedCopies}, name)
+	}
+}
