@@ -227,10 +227,7 @@ prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/refe
 	-build/muster simulate $(predicted) --as-nacos --seeds 5 --out $(OUT)/prediction/simulated $(jobs)
 	$(GO) run ./tools/bench prediction $(REAL) $(OUT)/prediction/simulated
 
-.PHONY: bench-flaky bench-explain
-bench-flaky: build/muster ## try muster test on public fixes of flaky tests (LIMIT=1m ONLY=TestClose)
-	$(GO) run ./tools/bench flaky -limit $(or $(LIMIT),1m) -only '$(ONLY)'
-
+.PHONY: bench-explain
 bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT=2m ONLY=etcd)
 	rm -rf build/bench-explain
 	$(GO) run ./tools/bench explain -limit $(or $(LIMIT),2m) -only '$(ONLY)'
