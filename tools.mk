@@ -192,7 +192,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 
 # Measurements
 
-.PHONY: bench bench-alarms bench-edits bench-size bench-sweep bench-waiting
+.PHONY: bench bench-alarms bench-edits bench-sweep bench-waiting
 
 # The patched wazero is linked in on every platform, so that the engines can be compared.
 bench: build/fast.mod ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
@@ -205,9 +205,6 @@ bench-alarms: build/muster ## count the false alarms of comparisons, on real run
 
 bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
 	$(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
-
-bench-size: build/muster ## measure runs with 10,000 clients and 50,000 instances (SEED=1 ONLY=clients-grpc)
-	$(GO) run ./tools/bench size -seed $(SEED) -only '$(ONLY)'
 
 bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
 	$(GO) run ./tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)

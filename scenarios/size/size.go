@@ -1,6 +1,5 @@
 // Package size estimates what a load costs before it runs: its calls, its history and its memory. Scenario files are
-// refused by these estimates, and the simulated stage prepares its machines by them. They aim above the real figures;
-// `make bench-size` prints those.
+// refused by these estimates, and the simulated stage prepares its machines by them. They aim above the real figures.
 package size
 
 import (
