@@ -192,7 +192,7 @@ sweep-examples: ## validate examples/sweep; needs kubernetes-validate and shellc
 
 # Measurements
 
-.PHONY: bench bench-alarms bench-edits bench-sweep bench-waiting
+.PHONY: bench bench-alarms bench-sweep bench-waiting
 
 # The patched wazero is linked in on every platform, so that the engines can be compared.
 bench: build/fast.mod ## measure the speed of simulations; writes build/bench.json (ONLY=Speed)
@@ -202,9 +202,6 @@ bench: build/fast.mod ## measure the speed of simulations; writes build/bench.js
 
 bench-alarms: build/muster ## count the false alarms of comparisons, on real runs (SEED=1 ONLY=sequential JOBS=2)
 	$(GO) run ./tools/bench alarms -seed $(SEED) -only '$(ONLY)' -- $(jobs)
-
-bench-edits: build/muster ## count the runs that survive edits which change no logic (SEED=1 SEEDS=2 ONLY=log)
-	$(GO) run ./tools/bench edits -seed $(SEED) -seeds $(call seeds,2) -only '$(ONLY)'
 
 bench-waiting: ## measure edits, runs, the catalog and a first build, of HEAD (ONLY=edit ROUNDS=5 AGAINST=main)
 	$(GO) run ./tools/bench waiting -rounds $(or $(ROUNDS),5) -only '$(ONLY)' $(AGAINST)
