@@ -228,7 +228,7 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 
 # Detection of changes. tools/detect describes the methods, the sets of changes, and the words of ONLY.
 
-.PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-explore bench-against
+.PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-against
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
 detect = $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
@@ -252,11 +252,6 @@ defects: build/muster ## search for each built-in defect; without ONLY, also tes
 
 mutants: build/muster ## search for each of 40 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
 	$(call detect,search,1m) $(jobs) -out build/mutants mutants
-
-# The guidance is tuned on these defects. Each needs different faults to show.
-bench-explore: ONLY ?= /ackOnStepDown$$ /wallClockLease$$ /snapshotTwice$$ /neverSync$$ /redoUnwanted$$
-bench-explore: build/muster ## compare guided with random search (SEARCHES=20 LIMIT=2m SEED=1 ONLY=neverSync)
-	$(call detect,guidance,2m) -searches $(or $(SEARCHES),20) -out build/bench-explore defects
 
 bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1 PATCHES=dir)
 	$(call detect,against,3m) -out build/bench-against $(or $(PATCHES),known)

@@ -109,13 +109,11 @@ func newExploreCommand() *cobra.Command {
 	flags.StringVar(&s.Reach, "reach", "", "stop at the first run that reaches this `FILE:LINE`, and save that run")
 	flags.BoolVar(&s.Spec.KnownTriggers, "known-triggers", false,
 		"also draw what triggers the server's known bugs, such as the strict disk; test a fix with it")
-	flags.BoolVar(&s.Unguided, "unguided", false, "draw every case at random, as a baseline for measuring guidance")
-	flags.Lookup("unguided").Hidden = true
 	systemFlags(command, &s.Spec, "node-next")
 	preemptFlag(command, &s.Spec, "of the search")
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")
 	flags.BoolVar(&compare.Again, "again", false, "with --against: ignore what earlier comparisons have cached")
-	againstFlag(command, &compare, []string{"queue", "reach", "reached", "patience", "unguided"}, []string{"again"})
+	againstFlag(command, &compare, []string{"queue", "reach", "reached", "patience"}, []string{"again"})
 	flags.Lookup("protocol").Usage = "the clients' `protocol`: http or grpc (default: both)"
 	flags.Lookup("profile").Usage = "the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: both)"
 	return command

@@ -147,7 +147,7 @@ const work = `i=0; while [ $i -lt 5000 ]; do i=$((i+1)); done`
 
 func TestTheBudgetOfASearchIsCPUTime(t *testing.T) {
 	search := func(limit time.Duration, script string) (result, error) {
-		return scripted(t, limit, script).untilConfirmed(t.Context(), change{name: "a"}, 1, nil)
+		return scripted(t, limit, script).untilConfirmed(t.Context(), change{name: "a"}, 1)
 	}
 	once, err := search(time.Nanosecond, work)
 	require.NoError(t, err)

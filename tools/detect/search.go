@@ -58,7 +58,7 @@ func (d *detector) searchOnce(ctx context.Context, c change, seed uint64) (resul
 }
 
 // search searches for a change that has been made, and stores the result in its folder.
-func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...string) (r result, _ error) {
+func (d *detector) search(ctx context.Context, c change, seed uint64) (r result, _ error) {
 	if err := os.RemoveAll(d.folder(c)); err != nil {
 		return r, err
 	}
@@ -66,7 +66,7 @@ func (d *detector) search(ctx context.Context, c change, seed uint64, flags ...s
 	switch {
 	case err != nil:
 	case begun:
-		r, err = d.untilConfirmed(ctx, c, seed, flags)
+		r, err = d.untilConfirmed(ctx, c, seed)
 	default:
 		r.Failure, err = d.whyNoSearch(ctx, c)
 	}
@@ -107,12 +107,12 @@ const (
 
 // untilConfirmed resumes a search until the control confirms a failure, or the CPU time is spent. muster limits a
 // search by the wall clock, so a busy machine needs several commands.
-func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64, flags []string) (r result, _ error) {
+func (d *detector) untilConfirmed(ctx context.Context, c change, seed uint64) (r result, _ error) {
 	for seen := map[string]bool{}; r.CPU < d.limit; {
 		// Only the time or a new kind of failure may end the search.
 		limits := []string{"--stop-after", fmt.Sprint(len(seen) + 1), "--patience", "1000000000"}
 		began, left := time.Now(), d.limit-r.CPU
-		ended, err := d.explore(ctx, c, seed, left, append(limits, flags...)...)
+		ended, err := d.explore(ctx, c, seed, left, limits...)
 		if err != nil {
 			return r, err
 		}

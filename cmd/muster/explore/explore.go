@@ -39,8 +39,6 @@ type Search struct {
 	// Seed seeds the search. If it is nil, it is 1, or random in a search that shares its corpus.
 	Seed *uint64
 	Jobs int
-	// Unguided draws every case at random. It is the baseline for measuring guidance.
-	Unguided bool
 	// The search ends after Limit, after Runs runs in total (if not 0), after Patience runs in a row that reach nothing
 	// new, or at StopAfter kinds of failure.
 	Limit                     time.Duration
@@ -129,7 +127,7 @@ func (s Search) options(d system.Description) (explore.Options, error) {
 		return explore.Options{}, err
 	}
 	space.Only = s.Families
-	options := explore.Options{Space: space, Seed: s.seed(), Jobs: s.Jobs, Known: s.Spec.Known, Unguided: s.Unguided}
+	options := explore.Options{Space: space, Seed: s.seed(), Jobs: s.Jobs, Known: s.Spec.Known}
 	if err := s.Spec.Check(source.Search); err != nil {
 		return options, err
 	}
