@@ -85,7 +85,7 @@ released-examples: ## compile the examples of the last release against this chec
 	done
 
 # The base's runs are reused only by the same executable, so a commit must not change it.
-regress bench-against bench-alarms: stamp := -buildvcs=false
+regress bench-alarms: stamp := -buildvcs=false
 
 BASELINE       := build/baseline.json
 BASELINE_SEEDS := 20
@@ -228,7 +228,7 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 
 # Detection of changes. tools/detect describes the methods, the sets of changes, and the words of ONLY.
 
-.PHONY: claims subtle-bugs bugs server-bugs defects mutants bench-against
+.PHONY: claims subtle-bugs bugs server-bugs defects mutants
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
 detect = $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
@@ -252,9 +252,6 @@ defects: build/muster ## search for each built-in defect; without ONLY, also tes
 
 mutants: build/muster ## search for each of 40 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
 	$(call detect,search,1m) $(jobs) -out build/mutants mutants
-
-bench-against: build/muster ## try --against on known regressions and harmless changes (LIMIT=3m ONLY=harmless SEED=1 PATCHES=dir)
-	$(call detect,against,3m) -out build/bench-against $(or $(PATCHES),known)
 
 # Generated files and tables
 

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/checker/exit"
 	"muster/internal/runner/revision"
 	"muster/scenarios"
 	"muster/tools/patches"
@@ -32,8 +31,6 @@ type change struct {
 	changed, control system
 	// while makes the change, calls do, and undoes what would affect the next change.
 	while func(do func() error) error
-	// patch is set if the change is a patch of the node.
-	patch patches.File
 	// index is the position in the whole set. A search's seed follows from it, so -only does not change the search.
 	index int
 	// server is the folder of the changed main package, if a system file describes the system.
@@ -44,8 +41,6 @@ type change struct {
 	commit string
 	// unnoticeable is set for a mutant that no client could notice.
 	unnoticeable bool
-	// exits is the exit code that a comparison should have, or nil if the change is only measured.
-	exits *int
 	// row is set for the method claims, which needs only this and the name.
 	row row
 }
@@ -74,22 +69,15 @@ func (d *detector) changesOf(ctx context.Context, method, set string) ([]change,
 		return nil, err
 	}
 	n := node{changed, control}
-	switch set {
-	case "mutants":
+	if set == "mutants" {
 		head, headErr := revision.Find(ctx, ".", "HEAD")
 		drawn, err := n.mutants(d.seed)
 		for i := range drawn {
 			drawn[i].commit = head.Commit
 		}
 		return drawn, errors.Join(headErr, err)
-	case "known":
-		slower := n.withDefect("consensus/patientElections")
-		slower.name, slower.exits = "regressions/patient-elections", new(exit.Unexpected)
-		regressions, regressionsErr := n.withPatches(filepath.Join(patches.Folder, "regressions"), slower.exits)
-		harmless, harmlessErr := n.withPatches(filepath.Join(patches.Folder, "harmless"), new(exit.OK))
-		return slices.Concat([]change{slower}, regressions, harmless), errors.Join(regressionsErr, harmlessErr)
 	}
-	return n.withPatches(set, nil)
+	return n.withPatches(set)
 }
 
 // node holds two source trees of muster's node, of which only the first is edited.
@@ -105,13 +93,11 @@ func (n node) withDefect(name string) change {
 	return c
 }
 
-func (n node) withPatches(folder string, exits *int) (all []change, _ error) {
+func (n node) withPatches(folder string) (all []change, _ error) {
 	found, err := patches.In(folder)
 	for _, patch := range found {
 		name := path.Join(filepath.Base(filepath.Dir(string(patch))), patch.Name())
 		c := n.change(name, func(do func() error) error { return patch.While(n.changed, do) })
-		c.patch = patch
-		c.exits = exits
 		all = append(all, c)
 	}
 	return all, err

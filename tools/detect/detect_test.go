@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"muster/checker/exit"
 	"muster/checker/verdict"
 	"muster/model/run"
 	"muster/model/testing/slow"
@@ -119,22 +118,6 @@ func TestOnlyChoosesChangesAndKeepsTheirSeeds(t *testing.T) {
 	require.ErrorContains(t, err, "none of the 3 changes")
 }
 
-func TestKnownChangesFailOnlyBeyondChance(t *testing.T) {
-	compared := func(count, should, code int) []comparison {
-		return slices.Repeat([]comparison{{change{exits: &should}, code}}, count)
-	}
-	const ok, worse, undecided = exit.OK, exit.Unexpected, exit.Failed
-	right := slices.Concat(compared(8, ok, ok), compared(4, worse, worse), []comparison{{code: worse}})
-	check := func(others ...[]comparison) error {
-		return checkComparisons(append(slices.Concat(others...), right...))
-	}
-	require.NoError(t, check(compared(1, ok, worse), compared(1, ok, undecided)))
-	require.ErrorContains(t, check(compared(2, ok, worse)), "false alarms")
-	require.ErrorContains(t, check(compared(2, ok, undecided)), "undecided harmless")
-	require.ErrorContains(t, check(compared(1, worse, undecided)), "undecided regressions")
-	require.ErrorContains(t, check(compared(1, worse, ok)), "missed")
-}
-
 // scripted returns a detector that runs a shell script instead of muster.
 func scripted(t *testing.T, limit time.Duration, script string) *detector {
 	d := &detector{muster: filepath.Join(t.TempDir(), "muster"), out: t.TempDir(), limit: limit, jobs: 1}
@@ -187,8 +170,8 @@ func TestACampaignResumes(t *testing.T) {
 	require.True(t, searchesAgain(2), "its sources may have changed")
 }
 
-func TestAKilledComparisonIsAnError(t *testing.T) {
-	_, err := scripted(t, time.Minute, "kill -9 $$").compare(t.Context(), node{".", "."}.change("a", nil))
+func TestAKilledSearchIsAnError(t *testing.T) {
+	_, err := scripted(t, time.Minute, "kill -9 $$").search(t.Context(), node{".", "."}.change("a", nil), 1)
 	require.ErrorContains(t, err, "muster explore ended with signal: killed")
 }
 

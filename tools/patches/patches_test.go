@@ -12,7 +12,7 @@ import (
 func TestPatchesFitTheNode(t *testing.T) {
 	tree := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(tree, "nodes"), os.DirFS("../../nodes")))
-	folders := []string{"bugs", "regressions", "harmless", "contributed", "blunt", "subtle", "unseen"}
+	folders := []string{"bugs", "regressions", "contributed", "blunt", "subtle", "unseen"}
 	for _, folder := range folders {
 		all, err := In(folder)
 		require.NoError(t, err)
