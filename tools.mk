@@ -228,7 +228,7 @@ bench-explain: build/muster ## count the bugs that muster explain locates (LIMIT
 
 # Detection of changes. tools/detect describes the methods, the sets of changes, and the words of ONLY.
 
-.PHONY: claims subtle-bugs bugs server-bugs defects mutants
+.PHONY: claims subtle-bugs bugs server-bugs defects
 
 # $(call detect,METHOD,LIMIT) is the command with a default for LIMIT. A target adds its flags and its set.
 detect = $(GO) run ./tools/detect $(1) -limit $(or $(LIMIT),$(2)) -seed $(SEED) \
@@ -249,9 +249,6 @@ server-bugs: build/muster ## search for bugs planted in etcd, NATS and Consul (S
 defects: build/muster ## search for each built-in defect; without ONLY, also test the rare ones (LIMIT=2m SEED=1 ONLY=distro)
 	$(if $(ONLY),,$(slow_test) -run TestRareDefects ./scenarios)
 	$(call detect,search,2m) -out build/defects defects
-
-mutants: build/muster ## search for each of 40 mutants of the node (LIMIT=1m SEED=1 ONLY=survivors JOBS=2)
-	$(call detect,search,1m) $(jobs) -out build/mutants mutants
 
 # Generated files and tables
 

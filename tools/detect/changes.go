@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"muster/internal/runner/revision"
 	"muster/scenarios"
 	"muster/tools/patches"
 )
@@ -37,8 +36,6 @@ type change struct {
 	server string
 	// defect is set if the change is a built-in defect. The cases of its search then switch it on.
 	defect bool
-	// commit is set if the change's sources depend on nothing but this commit, so that its result can be reused.
-	commit string
 	// unnoticeable is set for a mutant that no client could notice.
 	unnoticeable bool
 	// row is set for the method claims, which needs only this and the name.
@@ -70,12 +67,7 @@ func (d *detector) changesOf(ctx context.Context, method, set string) ([]change,
 	}
 	n := node{changed, control}
 	if set == "mutants" {
-		head, headErr := revision.Find(ctx, ".", "HEAD")
-		drawn, err := n.mutants(d.seed)
-		for i := range drawn {
-			drawn[i].commit = head.Commit
-		}
-		return drawn, errors.Join(headErr, err)
+		return n.mutants(d.seed)
 	}
 	return n.withPatches(set)
 }
@@ -111,8 +103,6 @@ func (d *detector) choose(all []change, only string) (chosen []change, _ error) 
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("-only: %w", err)
-		case word == "survivors":
-			tests = append(tests, func(c change) bool { return d.stored(c).Failure == "" })
 		case word == "noticeable":
 			tests = append(tests, func(c change) bool { return !c.unnoticeable })
 		case word == "everyday":

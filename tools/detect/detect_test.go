@@ -27,7 +27,6 @@ func TestASearchFindsADefectOnlyIfTheControlLacksIt(t *testing.T) {
 	r, err := d.search(t.Context(), c, 1)
 	require.NoError(t, err)
 	require.NotEmpty(t, r.Failure)
-	require.Equal(t, r, d.stored(c))
 
 	c.defect = false // so the case keeps the defect
 	saved, err := filepath.Glob(filepath.Join(d.folder(c), "explore*", "run*.json"))
@@ -101,10 +100,8 @@ func TestTheControlOfAnEditNamesNoStack(t *testing.T) {
 func TestOnlyChoosesChangesAndKeepsTheirSeeds(t *testing.T) {
 	d := detector{out: t.TempDir()}
 	all := []change{{name: "etcd/a"}, {name: "etcd/b", unnoticeable: true}, {name: "nats/c"}}
-	require.NoError(t, d.store(change{name: "etcd/a"}, result{Failure: "durable"}))
-	require.NoError(t, d.store(change{name: "etcd/b"}, result{}))
 	for only, want := range map[string][]int{
-		"": {0, 1, 2}, "nats": {2}, "/a$ nats": {0, 2}, "survivors": {1, 2}, "noticeable": {0, 2},
+		"": {0, 1, 2}, "nats": {2}, "/a$ nats": {0, 2}, "noticeable": {0, 2},
 	} {
 		chosen, err := d.choose(all, only)
 		require.NoError(t, err)
@@ -146,28 +143,6 @@ func TestTheBudgetOfASearchIsCPUTime(t *testing.T) {
 	late, err := search(time.Millisecond, work+`; sleep 0.05; mkdir "$7/explore" && touch "$7/explore/run1.json"`)
 	require.NoError(t, err)
 	require.Empty(t, late.Failure)
-}
-
-func TestACampaignResumes(t *testing.T) {
-	d, searches := scripted(t, time.Nanosecond, `[ "$4" != --out ] || mkdir "$5/explore"; `+work), 0
-	c := change{name: "a", commit: "1", while: func(do func() error) error { searches++; return do() }}
-	searchesAgain := func(seed uint64) bool {
-		before := searches
-		_, err := d.searchOnce(t.Context(), c, seed)
-		require.NoError(t, err)
-		return searches > before
-	}
-	require.True(t, searchesAgain(1))
-	require.False(t, searchesAgain(1))
-	require.True(t, searchesAgain(2))
-	for _, edit := range []func(){func() { c.commit = "2" }, func() { d.limit++ }, func() { d.musterHash = "2" }} {
-		edit()
-		require.True(t, searchesAgain(2))
-		require.False(t, searchesAgain(2))
-	}
-	c.commit = ""
-	require.True(t, searchesAgain(2))
-	require.True(t, searchesAgain(2), "its sources may have changed")
 }
 
 func TestAKilledSearchIsAnError(t *testing.T) {

@@ -18,6 +18,18 @@ import (
 	"muster/reports"
 )
 
+// result is the outcome of one search.
+type result struct {
+	// Failure names what failed, and Runs is the number of that run. They are zero if the change was not found.
+	Failure string
+	Runs    int
+	// Dismissed counts the failures that the control rejected.
+	Dismissed int
+	// CPU includes loading the programs and saving failures, but neither the builds nor the runs of runControls. On a
+	// busy machine, it also includes a part of the control that muster explore itself runs, as it does with --node.
+	CPU time.Duration
+}
+
 // searchAll searches once for each change. A search without a result is an error, and counts as a miss.
 func (d *detector) searchAll(ctx context.Context, changes []change) error {
 	fmt.Print(markdown.Header("change", "seed:", "first failure", "in run:", "dismissed by the control:", "CPU s:"))
@@ -25,7 +37,8 @@ func (d *detector) searchAll(ctx context.Context, changes []change) error {
 	found, searched := 0, 0
 	for _, c := range changes {
 		seed := d.seed + uint64(c.index)
-		r, err := d.searchOnce(ctx, c, seed)
+		var r result
+		err := c.while(func() (err error) { r, err = d.search(ctx, c, seed); return err })
 		if ctx.Err() != nil {
 			problems = append(problems, errors.New("interrupted"))
 			break
@@ -46,18 +59,7 @@ func (d *detector) searchAll(ctx context.Context, changes []change) error {
 	return errors.Join(problems...)
 }
 
-// searchOnce makes a change and searches for it, unless its stored result still holds. So an interrupted campaign
-// resumes.
-func (d *detector) searchOnce(ctx context.Context, c change, seed uint64) (result, error) {
-	if stored := d.stored(c); c.commit != "" && stored.Inputs == d.inputs(c, seed) {
-		return stored, nil
-	}
-	var r result
-	err := c.while(func() (err error) { r, err = d.search(ctx, c, seed); return err })
-	return r, err
-}
-
-// search searches for a change that has been made, and stores the result in its folder.
+// search searches for a change that has been made.
 func (d *detector) search(ctx context.Context, c change, seed uint64) (r result, _ error) {
 	if err := os.RemoveAll(d.folder(c)); err != nil {
 		return r, err
@@ -70,11 +72,7 @@ func (d *detector) search(ctx context.Context, c change, seed uint64) (r result,
 	default:
 		r.Failure, err = d.whyNoSearch(ctx, c)
 	}
-	if err != nil {
-		return r, err
-	}
-	r.Inputs = d.inputs(c, seed)
-	return r, d.store(c, r)
+	return r, err
 }
 
 // begin builds a system, outside the budget. It reports whether muster has begun a search in out, which has no runs.
