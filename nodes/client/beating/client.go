@@ -29,8 +29,6 @@ type Options struct {
 	Timeout time.Duration
 	// ConnectTimeout is as in client.Config.
 	ConnectTimeout time.Duration
-	// Cache is the folder of the failover cache. Empty means no cache.
-	Cache client.CacheFolder
 	// Log receives background errors. It may be nil.
 	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -19,7 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
-	"muster/nodes/client"
 	"muster/nodes/client/beating"
 	"muster/nodes/client/clienttest"
 )
@@ -145,8 +143,7 @@ func TestPollsAndBacksOff(t *testing.T) {
 		network, node := clienttest.New(t), newFake()
 		network.Serve(one, node)
 		node.hosts = someHosts
-		folder := client.CacheFolder(filepath.Join(t.TempDir(), "cache"))
-		c := newClient(t, network, func(o *beating.Options) { o.Cache = folder })
+		c := newClient(t, network, nil)
 		var sizes []int
 		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "",
 			func(u beating.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
@@ -161,17 +158,6 @@ func TestPollsAndBacksOff(t *testing.T) {
 		c.Unsubscribe(orders, "")
 		time.Sleep(time.Hour)
 		require.Len(t, node.when("GET /list"), 8)
-
-		// No node answers, so the cached list is used. It was empty.
-		network.Stop(one)
-		other := newClient(t, network, func(o *beating.Options) { o.Cache = folder })
-		var from []int
-		answer := other.Subscribe(t.Context(), orders, "", func(u beating.Update) { from = append(from, u.Node) })
-		require.Equal(t, model.Fail, answer.Outcome)
-		require.Equal(t, []int{-1}, from)
-		held, any := other.Held(orders, "")
-		require.True(t, any)
-		require.Empty(t, held.Instances)
 	})
 }
 

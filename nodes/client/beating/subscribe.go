@@ -55,15 +55,14 @@ type subscription struct {
 // Update is a new list for a subscriber.
 type Update struct {
 	client.Listing
-	// Node is the sender's index in Options.Nodes, or -1 for the cache.
+	// Node is the sender's index in Options.Nodes.
 	Node int
 	// Pushed is true for a push and false for a poll.
 	Pushed bool
 }
 
-// Subscribe calls notify with a service's current list and with every change, until Unsubscribe. If no node answers,
-// the first list comes from the cache. clusters is an optional comma-separated filter. Subscribing again replaces the
-// subscription.
+// Subscribe calls notify with a service's current list and with every change, until Unsubscribe. clusters is an
+// optional comma-separated filter. Subscribing again replaces the subscription.
 //
 // notify is called by one goroutine at a time and must not call the client.
 func (c *Client) Subscribe(
@@ -79,15 +78,6 @@ func (c *Client) Subscribe(
 	c.subscriptions[w] = s
 	c.mu.Unlock()
 	answer, _ := c.poll(ctx, w, s)
-	if answer.Outcome != model.OK {
-		listing, found, err := c.options.Cache.Find(service, clusters)
-		if err != nil {
-			c.log.Warn("client.cache", "error", err.Error())
-		}
-		if found {
-			c.take(w, s, Update{Listing: listing, Node: -1}, "")
-		}
-	}
 	c.working.Go(func() { c.keepPolling(polling, w, s) })
 	return answer
 }
@@ -101,17 +91,6 @@ func (c *Client) Unsubscribe(service model.Service, clusters string) {
 		s.cancel()
 		delete(c.subscriptions, w)
 	}
-}
-
-// Held returns the latest list of a subscription, or false if there is none yet.
-func (c *Client) Held(service model.Service, clusters string) (client.Listing, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	s := c.subscriptions[subscriptionKey{service, clusters}]
-	if s == nil || !s.any {
-		return client.Listing{}, false
-	}
-	return s.held, true
 }
 
 // keepPolling polls a service until ctx ends. An empty list counts as a failure for the backoff.
@@ -187,16 +166,8 @@ func (c *Client) take(w subscriptionKey, s *subscription, update Update, from st
 	same := s.any && slices.EqualFunc(s.held.Instances, update.Instances, equal)
 	s.held, s.from, s.any, s.overtaken = update.Listing, from, true, update.Pushed
 	c.mu.Unlock()
-	if same {
-		return
-	}
-	if update.Node >= 0 {
+	if !same && s.notify != nil {
 		update.Clusters = w.clusters
-		if err := c.options.Cache.Keep(update.Listing); err != nil {
-			c.log.Warn("client.cache", "error", err.Error())
-		}
-	}
-	if s.notify != nil {
 		s.notify(update)
 	}
 }

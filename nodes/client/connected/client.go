@@ -58,8 +58,6 @@ type Options struct {
 	Timeout time.Duration
 	// Session authenticates the client. It may be nil.
 	Session *login.Session
-	// Cache is the folder of the failover cache. Empty means no cache.
-	Cache client.CacheFolder
 	// QuerySubscribed makes the client query each subscribed service periodically, which repairs a list whose push was
 	// lost (Java: namingAsyncQuerySubscribeService). The first query comes after a second. The pause is then six times
 	// the list's cacheMillis, at most a minute, and a query is skipped if a push has arrived during it. After a failure

@@ -332,35 +332,6 @@ func TestSuspendedClientIsEvicted(t *testing.T) {
 	})
 }
 
-// A client that cannot connect finds the last list that another client stored in the same cache.
-func TestFindsInTheCache(t *testing.T) {
-	bubble(t, func(t *testing.T) {
-		cluster := newCluster(t, one)
-		folder := client.CacheFolder(t.TempDir())
-		c := cluster.client(func(o *connected.Options) { o.Cache = folder })
-		require.NoError(t, c.Register(t.Context(), orders, first).Err)
-		time.Sleep(time.Second)
-		require.NoError(t, c.Subscribe(t.Context(), orders, "", nil).Err)
-		c.Close()
-		cluster.stop(one)
-		other, err := connected.New(connected.Options{
-			Servers: cluster.names, Dial: cluster.network.Dial, Cache: folder,
-		})
-		require.NoError(t, err)
-		defer other.Close()
-		notified := make(chan connected.Update, 9)
-		require.Equal(t, model.Fail,
-			other.Subscribe(t.Context(), orders, "", func(u connected.Update) { notified <- u }).Outcome)
-		require.Equal(t, -1, (<-notified).Server)
-		held, any := other.Held(orders, "")
-		require.True(t, any)
-		require.Equal(t, []model.Instance{first}, held.Instances)
-		cluster.start(one)
-		time.Sleep(9 * time.Second)
-		require.Empty(t, (<-notified).Instances, "a node that answers knows better")
-	})
-}
-
 func TestPushes(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		cluster := newCluster(t, one)
