@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"net"
@@ -29,8 +28,6 @@ type Options struct {
 	Timeout time.Duration
 	// ConnectTimeout is as in client.Config.
 	ConnectTimeout time.Duration
-	// Log receives background errors. It may be nil.
-	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Session authenticates the client. It may be nil.
@@ -66,7 +63,6 @@ type Client struct {
 	options Options
 	http    *client.Client
 	hosts   []string
-	log     *slog.Logger
 	ctx     context.Context
 	cancel  context.CancelFunc
 	working sync.WaitGroup
@@ -84,11 +80,8 @@ type Client struct {
 // New returns a client. The caller must close it.
 func New(options Options) (*Client, error) {
 	c := &Client{
-		options: options, log: options.Log, beats: map[provided]context.CancelFunc{},
+		options: options, beats: map[provided]context.CancelFunc{},
 		subscriptions: map[subscriptionKey]*subscription{}, dialed: map[string]string{},
-	}
-	if c.log == nil {
-		c.log = slog.New(slog.DiscardHandler)
 	}
 	if c.options.Draw == nil {
 		c.options.Draw = rand.IntN
@@ -226,11 +219,7 @@ func (c *Client) keepAlive(ctx context.Context, service model.Service, instance 
 			interval = wanted
 		}
 		if unknown(answer) && ctx.Err() == nil {
-			answer = c.http.Register(ctx, c.route(), service, instance)
-		}
-		if answer.Outcome != model.OK && ctx.Err() == nil {
-			c.log.Warn("client.beat",
-				"service", service.String(), "instance", instance.Address(), "error", answer.Err.Error())
+			c.http.Register(ctx, c.route(), service, instance)
 		}
 	}
 }

@@ -141,11 +141,8 @@ func (c *Client) poll(ctx context.Context, w subscriptionKey, s *subscription) (
 	}
 	if answer.Outcome == model.OK {
 		c.take(w, s, Update{Listing: listing, Node: answer.Node}, c.hosts[answer.Node])
-	} else if ctx.Err() == nil {
-		c.log.Warn("client.poll", "service", w.service.String(), "error", answer.Err.Error())
-		if c.options.OnRefusal != nil {
-			c.options.OnRefusal(answer.Node, w.service, answer.Err)
-		}
+	} else if ctx.Err() == nil && c.options.OnRefusal != nil {
+		c.options.OnRefusal(answer.Node, w.service, answer.Err)
 	}
 	return answer, listing
 }
@@ -181,17 +178,11 @@ func (c *Client) receive() {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil:
-			c.log.Warn("client.push", "error", err.Error())
 			pause(c.ctx, receiveRetry)
 			continue
 		}
-		ack, err := c.pushed(buffer[:n], from)
-		if err != nil {
-			c.log.Warn("client.push", "from", from.String(), "error", err.Error())
-			continue
-		}
-		if _, err := c.options.Pushes.WriteTo(ack, from); err != nil {
-			c.log.Warn("client.push", "from", from.String(), "error", err.Error())
+		if ack, err := c.pushed(buffer[:n], from); err == nil {
+			_, _ = c.options.Pushes.WriteTo(ack, from) // the node repeats a push whose acknowledgement is lost
 		}
 	}
 }

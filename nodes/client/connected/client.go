@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net"
 	"slices"
@@ -66,8 +65,6 @@ type Options struct {
 	// DropOlderPushes makes the client ignore a push whose timestamp is older than that of the last list from the same
 	// connection. It then relies on a node's timestamps never going back.
 	DropOlderPushes bool
-	// Log receives connection events. It may be nil.
-	Log *slog.Logger
 	// Dial opens connections. The default is plain TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Rewrite, if not nil, returns the JSON to send in place of a request's. It must have the same meaning. It is
@@ -95,7 +92,6 @@ type Redo struct {
 type Client struct {
 	options   Options
 	addresses []string
-	log       *slog.Logger
 	gate      gate
 	// lifetime ends with Close, which calls cancel.
 	lifetime context.Context
@@ -129,11 +125,8 @@ func New(options Options) (*Client, error) {
 		options.Dial = (&net.Dialer{KeepAlive: -1}).DialContext
 	}
 	c := &Client{
-		options: options, log: options.Log, changed: make(chan struct{}),
+		options: options, changed: make(chan struct{}),
 		publications: map[model.Service]*publication{}, subscriptions: map[subscriptionKey]*subscription{},
-	}
-	if c.log == nil {
-		c.log = slog.New(slog.DiscardHandler)
 	}
 	for _, server := range options.Servers {
 		address, err := rpc.Offset(server, rpc.SDKOffset)

@@ -191,13 +191,12 @@ func (n *connection) handle(in *rpc.Payload) {
 		ServiceInfo json.RawMessage `json:"serviceInfo"`
 	}
 	if err := jsonscan.UnmarshalLarge(body, &ask, "serviceInfo", &ask.ServiceInfo); err != nil {
-		n.client.log.Warn("client.unreadable", "type", in.GetMetadata().GetType(), "error", err.Error())
 		return
 	}
 	done := rpc.OK()
 	done.RequestID = ask.RequestID
 	var err error
-	switch name := in.GetMetadata().GetType(); name {
+	switch in.GetMetadata().GetType() {
 	case rpc.TypeName(rpc.SetupAckRequest{}): // it needs no response
 	case rpc.TypeName(rpc.ClientDetectionRequest{}):
 		err = n.send(ClientDetectionResponse{done})
@@ -212,12 +211,9 @@ func (n *connection) handle(in *rpc.Payload) {
 		err = n.send(ConnectResetResponse{done})
 	case "NotifySubscriberRequest":
 		if failed := n.client.pushed(n, ask.ServiceInfo); failed != nil {
-			n.client.log.Warn("client.push", "error", failed.Error())
 			done.Success, done.ResultCode, done.Message = false, rpc.ResultFail, failed.Error()
 		}
 		err = n.send(NotifySubscriberResponse{done})
-	default:
-		n.client.log.Warn("client.unknown", "type", name)
 	}
 	if err != nil {
 		n.end(fmt.Errorf("answer the node: %w", err))
@@ -246,8 +242,6 @@ func (n *connection) over() bool {
 func (n *connection) end(reason error) {
 	ends := false
 	n.ending.Do(func() {
-		n.client.log.Info("client.disconnected",
-			"server", n.client.options.Servers[n.server], "connection", n.id, "reason", reason.Error())
 		n.reason = reason
 		close(n.ended)
 		ends = true

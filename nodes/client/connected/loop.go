@@ -78,11 +78,9 @@ func (c *Client) undrained(server int) int {
 func (c *Client) try(ctx context.Context, to target) *connection {
 	n, err := c.connect(ctx, to.server, to.address)
 	if err != nil {
-		c.log.Info("client.refused", "server", c.options.Servers[to.server], "error", err.Error())
 		c.refused(ctx, to.server, err)
 		return nil
 	}
-	c.log.Info("client.connected", "server", c.options.Servers[to.server], "connection", n.id)
 	return n
 }
 
@@ -165,7 +163,6 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 	}
 	port, err := strconv.Atoi(reset.ServerPort)
 	if err != nil {
-		c.log.Warn("client.redirect", "error", "port "+strconv.Quote(reset.ServerPort)+": must be a number")
 		return nil
 	}
 	to := target{n.server, net.JoinHostPort(reset.ServerIP, strconv.Itoa(port+rpc.SDKOffset))}
@@ -176,7 +173,6 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 		}
 	}
 	// An unknown server has no index to report.
-	c.log.Warn("client.redirect", "error", to.address+" is not one of the client's servers")
 	return nil
 }
 

@@ -64,7 +64,6 @@ func (c *Client) refresh(ctx context.Context, key subscriptionKey, s *subscripti
 	answer, on := c.request(ctx, request, &response, false)
 	listed, answer := listing(response.ServiceInfo, key.service, answer)
 	if answer.Outcome != model.OK {
-		c.log.Info("client.query", "service", key.service.String(), "error", answer.Err.Error())
 		return false
 	}
 	listed.Clusters = key.clusters

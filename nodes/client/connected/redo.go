@@ -76,9 +76,6 @@ func (c *Client) redoPublication(ctx context.Context, service model.Service, id 
 		send = c.deregister
 	}
 	answer := send(ctx, service, p)
-	if answer.Outcome != model.OK {
-		c.log.Info("client.redo", "service", service.String(), "connection", id, "error", answer.Err.Error())
-	}
 	if done != nil {
 		done(answer)
 	}
@@ -102,10 +99,7 @@ func (c *Client) redoSubscription(ctx context.Context, key subscriptionKey, id s
 	if !due {
 		return
 	}
-	if answer := c.subscribe(ctx, key, s); answer.Outcome != model.OK {
-		c.log.Info("client.redo", "service", key.service.String(), "connection", id, "error", answer.Err.Error())
-		if answer.Status == http.StatusForbidden && c.options.OnForbidden != nil {
-			c.options.OnForbidden(key.service, answer)
-		}
+	if answer := c.subscribe(ctx, key, s); answer.Status == http.StatusForbidden && c.options.OnForbidden != nil {
+		c.options.OnForbidden(key.service, answer)
 	}
 }

@@ -1,7 +1,6 @@
 package connected
 
 import (
-	"log/slog"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,7 +19,7 @@ func TestOlderPushesAreDroppedOnlyOnRequestAndOnOneConnection(t *testing.T) {
 		{"on request", true, "first", 2},
 		{"from another connection", true, "second", 1},
 	} {
-		c := Client{options: Options{DropOlderPushes: test.drops}, log: slog.New(slog.DiscardHandler)}
+		c := Client{options: Options{DropOlderPushes: test.drops}}
 		var s subscription
 		c.take(&s, Update{Listing: client.Listing{Made: 2}, Pushed: true}, "first")
 		c.take(&s, Update{Listing: client.Listing{Made: 1}, Pushed: true}, test.connection)

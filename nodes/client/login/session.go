@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
@@ -47,15 +46,12 @@ type Options struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// TLS is used for nodes whose URL starts with https://. It may be nil.
 	TLS *tls.Config
-	// Log receives failed renewals. It may be nil.
-	Log *slog.Logger
 }
 
 // Session holds a client's token. It is safe for concurrent use. A nil Session is anonymous.
 type Session struct {
 	options Options
 	http    *http.Client
-	log     *slog.Logger
 	// turn serializes logins. It is a channel so that waiting can be canceled.
 	turn chan struct{}
 	// first is the index of the node that answered last. turn guards it.
@@ -79,10 +75,7 @@ func New(options Options) (*Session, error) {
 		return nil, fmt.Errorf("login needs at least one node and a positive timeout, got %d nodes and %v",
 			len(options.Nodes), options.Timeout)
 	}
-	s := &Session{options: options, log: options.Log, turn: make(chan struct{}, 1)}
-	if s.log == nil {
-		s.log = slog.New(slog.DiscardHandler)
-	}
+	s := &Session{options: options, turn: make(chan struct{}, 1)}
 	dial := options.Dial
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: -1}).DialContext
@@ -123,7 +116,6 @@ func (s *Session) Token(ctx context.Context) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.token != "" && now.Before(s.ends) {
-		s.log.Warn("client.login", "error", err.Error())
 		s.renew = now.Add(retryDelay)
 		return s.token, nil
 	}
