@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
 	"muster/model"
 )
@@ -92,19 +91,8 @@ func (c *Client) Deregister(ctx context.Context, route Route, service model.Serv
 // Beat sends a light heartbeat, which only names the instance, as the SDKs do (InstanceController.beat). For an unknown
 // instance it fails with ErrNotRegistered, whereas a full heartbeat would register it.
 func (c *Client) Beat(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
-	_, answer := c.BeatTold(ctx, route, service, instance)
-	return answer
-}
-
-// BeatTold is like Beat and also returns the heartbeat interval that the node asks for (clientBeatInterval), or 0.
-func (c *Client) BeatTold(
-	ctx context.Context, route Route, service model.Service, instance model.Instance,
-) (interval time.Duration, answer Answer) {
 	r := write(http.MethodPut, "/instance/beat", address(service, instance))
-	r.accept = func(body []byte) (err error) {
-		interval, err = acceptBeat(body)
-		return err
-	}
+	r.accept = acceptBeat
 	switch c.api {
 	case 2: // with the parameters and the answer of version 1
 		r.prefix = v2Prefix
@@ -112,8 +100,7 @@ func (c *Client) BeatTold(
 		r.parameters.Set("heartBeat", "true")
 		r = c.versioned(v3Client, write(http.MethodPost, "/instance", r.parameters))
 	}
-	answer = c.call(ctx, route, r)
-	return interval, answer
+	return c.call(ctx, route, r)
 }
 
 // FullHeartbeat sends a heartbeat with the instance's weight and metadata, with version 1 of the API. It registers an
@@ -132,35 +119,26 @@ func (c *Client) FullHeartbeat(
 	r.parameters.Set("beat", string(described))
 	r.parameters.Del("ip") // so that the node must route the request by the heartbeat
 	r.parameters.Del("port")
-	r.accept = func(body []byte) error {
-		_, err := acceptBeat(body)
-		return err
-	}
+	r.accept = acceptBeat
 	return c.call(ctx, route, r)
 }
 
-// maxHeartbeatMillis is the longest heartbeat interval accepted from a node, in milliseconds.
-const maxHeartbeatMillis = int64(24 * time.Hour / time.Millisecond)
-
-func acceptBeat(body []byte) (interval time.Duration, err error) {
+func acceptBeat(body []byte) error {
 	var answer struct {
 		Code     int   `json:"code"`
-		Interval int64 `json:"clientBeatInterval"`
+		Interval int64 `json:"clientBeatInterval"` // decoded only to check its type
 	}
 	if err := json.Unmarshal(body, &answer); err != nil {
-		return 0, fmt.Errorf("the answer to a heartbeat must be JSON such as {\"code\":%d}, got %s: %w",
+		return fmt.Errorf("the answer to a heartbeat must be JSON such as {\"code\":%d}, got %s: %w",
 			beatTaken, quote(body), err)
-	}
-	if answer.Interval > 0 && answer.Interval <= maxHeartbeatMillis {
-		interval = time.Duration(answer.Interval) * time.Millisecond
 	}
 	switch answer.Code {
 	case beatTaken:
-		return interval, nil
+		return nil
 	case beatNotRegistered:
-		return interval, ErrNotRegistered
+		return ErrNotRegistered
 	}
-	return 0, fmt.Errorf("the answer to a heartbeat must have code %d or %d, got %s",
+	return fmt.Errorf("the answer to a heartbeat must have code %d or %d, got %s",
 		beatTaken, beatNotRegistered, quote(body))
 }
 

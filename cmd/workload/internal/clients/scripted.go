@@ -15,8 +15,8 @@ import (
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
+	"muster/nodes/client/polling"
 	"muster/nodes/membership"
 )
 
@@ -226,7 +226,7 @@ func (c *scriptedClient) poll(ctx context.Context) {
 			return
 		}
 	}
-	c.Poller.Subscribe(ctx, c.service, "", func(update beating.Update) {
+	c.Poller.Subscribe(ctx, c.service, "", func(update polling.Update) {
 		if update.Pushed || c.recordsPolls {
 			c.Learned(c.Preferred, c.service, c.script.Ephemeral, update.Instances)
 		}

@@ -7,8 +7,8 @@ import (
 
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
+	"muster/nodes/client/polling"
 )
 
 // subscriber subscribes to an ephemeral service and records each update.
@@ -50,7 +50,7 @@ func (s *subscriber) work(ctx context.Context) {
 	}
 	// Both kinds of client retry by themselves.
 	if s.Poller != nil {
-		s.Poller.Subscribe(ctx, s.service, "", func(update beating.Update) {
+		s.Poller.Subscribe(ctx, s.service, "", func(update polling.Update) {
 			s.Learned(update.Node, s.service, true, update.Instances)
 		})
 		<-ctx.Done()

@@ -7,9 +7,9 @@ import (
 
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
 	"muster/nodes/client/login"
+	"muster/nodes/client/polling"
 	"muster/registries"
 	"muster/registries/access"
 )
@@ -42,7 +42,7 @@ type Client struct {
 	HTTP *client.Client
 	// GRPC is the connection that Connect has opened, and Poller the HTTP subscription client of Poll, or nil.
 	GRPC   *connected.Client
-	Poller *beating.Client
+	Poller *polling.Client
 	// Driven is the client of the cluster's driver, or nil.
 	Driven *Driven
 

@@ -7,7 +7,7 @@ import (
 
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/beating"
+	"muster/nodes/client/polling"
 )
 
 // overHTTP performs an operation over HTTP.
@@ -36,7 +36,7 @@ const v3Poll = 500 * time.Millisecond
 
 // Poll opens c.Poller, which polls and also receives UDP pushes if they are enabled. options says how it chooses nodes
 // and times; Poll adds how to reach the nodes.
-func (c *Client) Poll(options beating.Options) (err error) {
+func (c *Client) Poll(options polling.Options) (err error) {
 	if c.Cluster.Access.API.IsV3() {
 		options.OnlyV3 = true
 		options.Steady = v3Poll
@@ -52,6 +52,6 @@ func (c *Client) Poll(options beating.Options) (err error) {
 	options.ConnectTimeout = c.options.Load.ConnectTimeout
 	options.Session = c.session
 	options.Rewrite = c.options.Wording.HTTP
-	c.Poller, err = beating.New(options)
+	c.Poller, err = polling.New(options)
 	return err
 }

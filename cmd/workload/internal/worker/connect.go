@@ -7,8 +7,8 @@ import (
 	"muster/cmd/workload/internal/draw"
 	"muster/model"
 	"muster/nodes/client"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
+	"muster/nodes/client/polling"
 )
 
 const (
@@ -67,22 +67,22 @@ func (w *Worker) unconnected(node int, err error) {
 }
 
 // Poll gives the worker an HTTP subscription client that draws its nodes.
-func (w *Worker) Poll() error { return w.poll(beating.Options{Draw: w.drawStarted}) }
+func (w *Worker) Poll() error { return w.poll(polling.Options{Draw: w.drawStarted}) }
 
 // PollFromStart is Poll for a client that begins together with those that register. It does not back off while their
 // first instances spread. Its later polls are early by a share of their interval.
 func (w *Worker) PollFromStart(lead float64) error {
-	return w.poll(beating.Options{Draw: w.drawStarted, Patience: firstInstances, Lead: lead})
+	return w.poll(polling.Options{Draw: w.drawStarted, Patience: firstInstances, Lead: lead})
 }
 
 func (w *Worker) drawStarted(n int) int { return drawNode(w.Random, n, w.Cluster.Spares.Absent) }
 
 // PollFrom gives the worker an HTTP subscription client that begins at a node, and renews its subscriptions steadily.
 func (w *Worker) PollFrom(node int) error {
-	return w.poll(beating.Options{Steady: steadyPoll, Draw: func(int) int { return node }})
+	return w.poll(polling.Options{Steady: steadyPoll, Draw: func(int) int { return node }})
 }
 
-func (w *Worker) poll(options beating.Options) error {
+func (w *Worker) poll(options polling.Options) error {
 	options.Absent = w.unavailable
 	// A poll that fails delays the later ones, so the checkers need it.
 	options.OnRefusal = func(node int, service model.Service, err error) {

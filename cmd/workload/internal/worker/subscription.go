@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"muster/model"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/connected"
+	"muster/nodes/client/polling"
 )
 
 // Subscription is a subscription whose beginning, lists and end are recorded.
@@ -44,7 +44,7 @@ func (w *Worker) Subscribe(ctx context.Context, s *Subscription) {
 		}
 	}
 	if w.Poller != nil {
-		w.Poller.Subscribe(ctx, s.Service, s.Filter.Clusters, func(u beating.Update) { pushed(u.Node, u.Instances) })
+		w.Poller.Subscribe(ctx, s.Service, s.Filter.Clusters, func(u polling.Update) { pushed(u.Node, u.Instances) })
 		return
 	}
 	w.GRPC.Subscribe(ctx, s.Service, s.Filter.Clusters, func(u connected.Update) { pushed(u.Server, u.Instances) })

@@ -1,4 +1,4 @@
-package beating_test
+package polling_test
 
 import (
 	"bytes"
@@ -18,33 +18,26 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"muster/model"
-	"muster/nodes/client/beating"
 	"muster/nodes/client/clienttest"
+	"muster/nodes/client/polling"
 )
 
-var (
-	orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
-	first  = model.Instance{
-		IP: "10.1.0.1", Port: 8080, Cluster: "DEFAULT", Weight: 1, Healthy: true, Enabled: true, Ephemeral: true,
-	}
-)
+var orders = model.Service{Namespace: "public", Group: "DEFAULT_GROUP", Name: "orders"}
 
 const one, two = "10.0.0.1:8848", "10.0.0.2:8848"
 
 // fake is a minimal node. It records each request with its time, in seconds since the test began.
 type fake struct {
-	mu       sync.Mutex
-	began    time.Time
-	asked    map[string][]float64
-	known    bool
-	hosts    string
-	interval int
-	query    map[string]string
+	mu    sync.Mutex
+	began time.Time
+	asked map[string][]float64
+	hosts string
+	query map[string]string
 }
 
 func newFake() *fake {
 	return &fake{
-		began: time.Now(), asked: map[string][]float64{}, hosts: `[]`, interval: 5000, query: map[string]string{},
+		began: time.Now(), asked: map[string][]float64{}, hosts: `[]`, query: map[string]string{},
 	}
 }
 
@@ -53,22 +46,10 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer f.mu.Unlock()
 	call := r.Method + " " + strings.TrimPrefix(r.URL.Path, "/nacos/v1/ns/instance")
 	f.asked[call] = append(f.asked[call], time.Since(f.began).Seconds())
-	switch call {
-	case "PUT /beat":
-		code := 10200
-		if !f.known {
-			code = 20404
-		}
-		fmt.Fprintf(w, `{"clientBeatInterval":%d,"code":%d,"lightBeatEnabled":true}`, f.interval, code)
-	case "GET /list":
-		for name := range r.URL.Query() {
-			f.query[name] = r.URL.Query().Get(name)
-		}
-		io.WriteString(w, listing(f.hosts, time.Now()))
-	default:
-		f.known = r.Method == http.MethodPost
-		io.WriteString(w, "ok")
+	for name := range r.URL.Query() {
+		f.query[name] = r.URL.Query().Get(name)
 	}
+	io.WriteString(w, listing(f.hosts, time.Now()))
 }
 
 func listing(hosts string, made time.Time) string {
@@ -91,50 +72,28 @@ func (f *fake) when(call string) []float64 {
 	return append([]float64{}, f.asked[call]...)
 }
 
-func newClient(t *testing.T, network *clienttest.Network, change func(*beating.Options)) *beating.Client {
-	options := beating.Options{
+func newClient(t *testing.T, network *clienttest.Network, change func(*polling.Options)) *polling.Client {
+	options := polling.Options{
 		Nodes: []string{"http://" + one}, Timeout: 3 * time.Second,
 		Dial: network.Dial, Draw: func(int) int { return 0 },
 	}
 	if change != nil {
 		change(&options)
 	}
-	c, err := beating.New(options)
+	c, err := polling.New(options)
 	require.NoError(t, err)
 	t.Cleanup(func() { c.Close() })
 	return c
 }
 
-func TestHeartbeats(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		network, node := clienttest.New(t), newFake()
-		network.Serve(one, node)
-		c := newClient(t, network, nil)
-		require.Equal(t, model.OK, c.Register(t.Context(), orders, first).Outcome)
-		time.Sleep(11 * time.Second)
-		require.Equal(t, []float64{5, 10}, node.when("PUT /beat"))
-		node.set(func() { node.interval = 2000 })
-		time.Sleep(9 * time.Second)
-		require.Equal(t, []float64{5, 10, 15, 17, 19}, node.when("PUT /beat"), "at the interval that the node asks for")
-
-		node.set(func() { node.known = false })
-		time.Sleep(2 * time.Second)
-		require.Equal(t, []float64{0, 21}, node.when("POST "), "registered again where it was forgotten")
-		require.Equal(t, model.OK, c.Deregister(t.Context(), orders, first).Outcome)
-		time.Sleep(time.Minute)
-		require.Len(t, node.when("PUT /beat"), 6, "no beats for what was deregistered")
-		require.Len(t, node.when("POST "), 2)
-	})
-}
-
-func TestHeartbeatsFailOver(t *testing.T) {
+func TestPollsFailOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, node := clienttest.New(t), newFake()
 		network.Serve(two, node)
-		c := newClient(t, network, func(o *beating.Options) { o.Nodes = append(o.Nodes, "http://"+two) })
-		require.Equal(t, model.OK, c.Register(t.Context(), orders, first).Outcome)
+		c := newClient(t, network, func(o *polling.Options) { o.Nodes = append(o.Nodes, "http://"+two) })
+		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "", nil).Outcome)
 		time.Sleep(6 * time.Second)
-		require.Equal(t, []float64{5}, node.when("PUT /beat"))
+		require.Equal(t, []float64{0, 1}, node.when("GET /list"))
 	})
 }
 
@@ -146,7 +105,7 @@ func TestPollsAndBacksOff(t *testing.T) {
 		c := newClient(t, network, nil)
 		var sizes []int
 		require.Equal(t, model.OK, c.Subscribe(t.Context(), orders, "",
-			func(u beating.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
+			func(u polling.Update) { sizes = append(sizes, len(u.Instances)) }).Outcome)
 		time.Sleep(22 * time.Second)
 		require.Equal(t, []float64{0, 1, 11, 21}, node.when("GET /list"))
 		require.Equal(t, []int{1}, sizes, "notified once: nothing changed")
@@ -208,10 +167,10 @@ func TestTakesPushes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, node, socket := clienttest.New(t), newFake(), newPackets()
 		network.Serve(one, node)
-		c := newClient(t, network, func(o *beating.Options) { o.Pushes = socket })
-		updates := make(chan beating.Update, 9)
+		c := newClient(t, network, func(o *polling.Options) { o.Pushes = socket })
+		updates := make(chan polling.Update, 9)
 		require.Equal(t, model.OK,
-			c.Subscribe(t.Context(), orders, "", func(u beating.Update) { updates <- u }).Outcome)
+			c.Subscribe(t.Context(), orders, "", func(u polling.Update) { updates <- u }).Outcome)
 		require.False(t, (<-updates).Pushed)
 		require.Equal(t, "50000", node.query["udpPort"])
 
@@ -268,15 +227,15 @@ func TestKnowsPushesOfANodeWithAName(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				network, socket := clienttest.New(t), newPackets()
 				network.Serve(one, newFake())
-				client := newClient(t, network, func(o *beating.Options) {
+				client := newClient(t, network, func(o *polling.Options) {
 					o.Nodes, o.Pushes, o.Steady = []string{"http://n1.example:8848"}, socket, time.Minute
 					o.Dial = func(ctx context.Context, kind, _ string) (net.Conn, error) {
 						conn, err := network.Dial(ctx, kind, one)
 						return resolved{conn, c.resolvesTo}, err
 					}
 				})
-				updates := make(chan beating.Update, 9)
-				client.Subscribe(t.Context(), orders, "", func(u beating.Update) { updates <- u })
+				updates := make(chan polling.Update, 9)
+				client.Subscribe(t.Context(), orders, "", func(u polling.Update) { updates <- u })
 				require.False(t, (<-updates).Pushed)
 				socket.in <- datagram(t, listing(someHosts, time.Now().Add(time.Millisecond)), 0)
 				<-socket.out

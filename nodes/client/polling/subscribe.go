@@ -1,4 +1,4 @@
-package beating
+package polling
 
 import (
 	"bytes"

@@ -1,9 +1,8 @@
-package beating
+package polling
 
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -71,7 +70,6 @@ type Client struct {
 	local string
 	// dialed maps an IP address to the host, as in hosts, whose connection last went there.
 	dialed        map[string]string
-	beats         map[provided]context.CancelFunc
 	subscriptions map[subscriptionKey]*subscription
 	// notify serializes the subscribers' callbacks.
 	notify sync.Mutex
@@ -80,8 +78,7 @@ type Client struct {
 // New returns a client. The caller must close it.
 func New(options Options) (*Client, error) {
 	c := &Client{
-		options: options, beats: map[provided]context.CancelFunc{},
-		subscriptions: map[subscriptionKey]*subscription{}, dialed: map[string]string{},
+		options: options, subscriptions: map[subscriptionKey]*subscription{}, dialed: map[string]string{},
 	}
 	if c.options.Draw == nil {
 		c.options.Draw = rand.IntN
@@ -113,7 +110,7 @@ func New(options Options) (*Client, error) {
 	return c, nil
 }
 
-// Close stops heartbeats, polls and pushes. Registered instances stay until the nodes expire them.
+// Close stops polls and pushes.
 func (c *Client) Close() error {
 	c.cancel()
 	var err error
@@ -169,63 +166,6 @@ func (c *Client) route() client.Route {
 	}
 	return client.From(node)
 }
-
-// provided identifies an instance that the client sends heartbeats for.
-type provided struct {
-	service model.Service
-	key     model.InstanceKey
-}
-
-// defaultHeartbeat is the heartbeat interval until a node sets one (Constants.DEFAULT_HEART_BEAT_INTERVAL).
-const defaultHeartbeat = 5 * time.Second
-
-// Register adds an instance or replaces the one at its address. For an ephemeral instance the client sends heartbeats
-// until Deregister, even if this call fails. It registers again whenever the nodes do not know the instance.
-func (c *Client) Register(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
-	if !instance.Ephemeral {
-		return c.http.Register(ctx, c.route(), service, instance)
-	}
-	id := provided{service, instance.Key()}
-	beating, cancel := context.WithCancel(c.ctx)
-	c.mu.Lock()
-	if stop := c.beats[id]; stop != nil {
-		stop()
-	}
-	c.beats[id] = cancel
-	c.mu.Unlock()
-	answer := c.http.Register(ctx, c.route(), service, instance)
-	c.working.Go(func() { c.keepAlive(beating, service, instance) })
-	return answer
-}
-
-// Deregister removes an instance and stops its heartbeats. It succeeds even if there was no such instance.
-func (c *Client) Deregister(ctx context.Context, service model.Service, instance model.Instance) client.Answer {
-	id := provided{service, instance.Key()}
-	c.mu.Lock()
-	if stop := c.beats[id]; stop != nil {
-		stop()
-		delete(c.beats, id)
-	}
-	c.mu.Unlock()
-	return c.http.Deregister(ctx, c.route(), service, instance)
-}
-
-// keepAlive sends the heartbeats of an instance (BeatReactor.BeatTask). A failed heartbeat is not retried, because the
-// next one follows soon.
-func (c *Client) keepAlive(ctx context.Context, service model.Service, instance model.Instance) {
-	for interval := defaultHeartbeat; pause(ctx, interval); {
-		wanted, answer := c.http.BeatTold(ctx, c.route(), service, instance)
-		if wanted > 0 {
-			interval = wanted
-		}
-		if unknown(answer) && ctx.Err() == nil {
-			c.http.Register(ctx, c.route(), service, instance)
-		}
-	}
-}
-
-// unknown reports whether a heartbeat was for an instance that the nodes do not know.
-func unknown(answer client.Answer) bool { return errors.Is(answer.Err, client.ErrNotRegistered) }
 
 // equal compares all fields of two instances.
 func equal(a, b model.Instance) bool {
