@@ -7,6 +7,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"muster/model/sleep"
 )
 
 // ErrHeld is the error for a lock that another has.
@@ -23,10 +25,8 @@ func Lock(ctx context.Context, path string, waiting func()) (unlock func(), _ er
 			return func() {}, nil
 		}
 		waiting()
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

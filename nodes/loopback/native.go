@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"muster/model/sleep"
 )
 
 // This file runs servers as processes of this computer, for tests and for the maintainers' measurements.
@@ -71,10 +73,8 @@ func Await(ctx context.Context, limit, interval time.Duration, ready func(contex
 				logs += "; see " + s.log
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, interval) {
 			return fmt.Errorf("%w: %w%s", ctx.Err(), err, logs)
-		case <-time.After(interval):
 		}
 	}
 }

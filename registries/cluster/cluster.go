@@ -18,6 +18,7 @@ import (
 
 	"muster/model/host"
 	"muster/model/serverlog"
+	"muster/model/sleep"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/leftovers"
@@ -62,10 +63,7 @@ func Start(ctx context.Context, registry registries.Registry, fetched string,
 	c := &Cluster{Members: members, mark: mark, Ended: make(chan error, len(members))}
 	for self := range members {
 		if self > 0 {
-			select {
-			case <-time.After(registry.Facts().StartInterval):
-			case <-ctx.Done():
-			}
+			sleep.For(ctx, registry.Facts().StartInterval)
 		}
 		if err := c.start(registry, fetched, self); err != nil {
 			return nil, errors.Join(err, c.Close())

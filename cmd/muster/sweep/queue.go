@@ -17,6 +17,7 @@ import (
 	"muster/internal/runner/programs"
 	"muster/internal/search/sweep"
 	"muster/model/progress"
+	"muster/model/sleep"
 )
 
 // QueueVariable names the environment variable with the default of --queue. An address may contain a password, and all
@@ -50,9 +51,7 @@ func (q Queue) await(interrupt context.Context, wait time.Duration, log io.Write
 		if first {
 			fmt.Fprintf(log, "%v; waiting for up to %v\n", err, wait)
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Second) {
 			return nil, cmp.Or(interrupt.Err(), err)
 		}
 	}

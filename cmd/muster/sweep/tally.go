@@ -16,6 +16,7 @@ import (
 	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
 	"muster/model/run"
+	"muster/model/sleep"
 	"muster/model/words"
 	"muster/reports"
 )
@@ -103,12 +104,7 @@ func readDigest(r sweep.Result) (digest runDigest) {
 
 // watch periodically prints the progress and updates the reports, until ctx ends.
 func (t *tally) watch(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(reports.SweepRefresh):
-		}
+	for sleep.For(ctx, reports.SweepRefresh) {
 		t.mutex.Lock()
 		progress := t.progress(true)
 		fmt.Fprintf(t.to, "%s; %d not as expected\n", progress, t.sum.Failed)

@@ -22,6 +22,7 @@ import (
 	"muster/internal/runner/system/source"
 	"muster/internal/search/sweep"
 	"muster/model/run"
+	"muster/model/sleep"
 	"muster/reports"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -138,9 +139,7 @@ func (w *worker) persist(
 		}
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		fmt.Fprintf(w.log, "%s: %s; trying again in %v\n", jobs[group[0]], first, pauses[0])
-		select {
-		case <-time.After(pauses[0]):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pauses[0]) {
 			return context.Cause(ctx)
 		}
 	}

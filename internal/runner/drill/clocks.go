@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"muster/model/run"
+	"muster/model/sleep"
 )
 
 // pollClock logs the error of a node's clock whenever that has changed, until ctx ends. A node that does not answer
@@ -22,10 +23,7 @@ func (s *targetStage) pollClock(ctx context.Context, p probe) {
 			text := fmt.Sprintf(`{"msg":%q,"offset_ms":%d,"by":"muster"}`, run.EventClockRead, offset.Milliseconds())
 			s.recorder.Printed(p.name, run.LogLine{T: s.Now(), Boot: 1, Stream: 2, Text: text})
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pollEvery):
-		}
+		sleep.For(ctx, pollEvery)
 	}
 }
 

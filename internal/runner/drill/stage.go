@@ -22,6 +22,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
+	"muster/model/sleep"
 	"muster/model/words"
 	"muster/registries"
 	"muster/scenarios"
@@ -143,10 +144,7 @@ func (s *targetStage) poll(ctx context.Context, p probe) {
 			}
 			last = &state
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pollEvery):
-		}
+		sleep.For(ctx, pollEvery)
 	}
 }
 

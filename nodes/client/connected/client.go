@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/nodes/client"
 	"muster/nodes/client/login"
 	"muster/nodes/rpc"
@@ -141,7 +142,7 @@ func New(options Options) (*Client, error) {
 	for _, loop := range []func(context.Context){c.stayConnected, c.redoLoop} {
 		c.working.Go(func() {
 			if options.Delay > 0 {
-				pause(ctx, options.Delay)
+				sleep.For(ctx, options.Delay)
 			}
 			loop(ctx)
 		})

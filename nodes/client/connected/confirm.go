@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/nodes/client"
 )
 
@@ -123,6 +124,6 @@ func (c confirmation) remove(ctx context.Context, route client.Route) (err error
 // repeat calls isDone until it returns true, confirmTime has passed, or ctx ends.
 func repeat(ctx context.Context, isDone func() bool) {
 	for end := time.Now().Add(confirmTime); !isDone() && ctx.Err() == nil && time.Now().Before(end); {
-		pause(ctx, confirmPause)
+		sleep.For(ctx, confirmPause)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"muster/model/sleep"
 	"muster/nodes/rpc"
 )
 
@@ -49,7 +50,7 @@ func (c *Client) connectSomewhere(ctx context.Context, server int) *connection {
 		}
 		server = c.after(server)
 		turns := (attempt + 1) / len(c.addresses)
-		pause(ctx, time.Duration(min(turns+1, turnLimit))*turnDelay)
+		sleep.For(ctx, time.Duration(min(turns+1, turnLimit))*turnDelay)
 	}
 	return nil
 }
@@ -174,14 +175,4 @@ func (c *Client) follow(ctx context.Context, n *connection, reset rpc.ConnectRes
 	}
 	// An unknown server has no index to report.
 	return nil
-}
-
-// pause sleeps until length has passed or ctx ends.
-func pause(ctx context.Context, length time.Duration) {
-	timer := time.NewTimer(length)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }

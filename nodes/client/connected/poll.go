@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 )
 
 // The times of Options.QuerySubscribed (client/naming/core/ServiceInfoUpdateService).
@@ -30,7 +31,7 @@ func (c *Client) poll(ctx context.Context, key subscriptionKey, s *subscription)
 	backoff := minQueryPause
 	var last subscription
 	for first := true; ; first = false {
-		pause(ctx, wait)
+		sleep.For(ctx, wait)
 		c.gate.pass()
 		current, active := c.stateOf(key, s)
 		if !active || ctx.Err() != nil {

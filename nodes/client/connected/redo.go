@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/nodes/client"
 	"muster/nodes/defect"
 )
@@ -19,7 +20,7 @@ const RedoUnwanted defect.Name = "connected/redoUnwanted"
 // redoLoop calls redo periodically until ctx ends (redo/RedoScheduledTask).
 func (c *Client) redoLoop(ctx context.Context) {
 	for {
-		pause(ctx, redoEvery)
+		sleep.For(ctx, redoEvery)
 		c.gate.pass()
 		if ctx.Err() != nil {
 			return

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/nodes/client"
 	"muster/nodes/rpc"
 )
@@ -44,7 +45,7 @@ func (c *Client) request(
 			continue
 		}
 		if errors.Is(err, rpc.ErrNotSent) && limited.Err() == nil {
-			pause(limited, retryDelay)
+			sleep.For(limited, retryDelay)
 			continue
 		}
 		answer = client.Answer{Outcome: outcome(err, write), Node: n.server, Status: code(err), Err: err}

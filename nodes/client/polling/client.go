@@ -172,15 +172,3 @@ func equal(a, b model.Instance) bool {
 	return a.Key() == b.Key() && a.Weight == b.Weight && a.Healthy == b.Healthy && a.Enabled == b.Enabled &&
 		a.Ephemeral == b.Ephemeral && maps.Equal(a.Metadata, b.Metadata)
 }
-
-// pause sleeps. It returns false if ctx ends first.
-func pause(ctx context.Context, length time.Duration) bool {
-	timer := time.NewTimer(length)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/nodes/client"
 	"muster/nodes/jsonscan"
 )
@@ -96,7 +97,7 @@ func (c *Client) Unsubscribe(service model.Service, clusters string) {
 // keepPolling polls a service until ctx ends. An empty list counts as a failure for the backoff.
 func (c *Client) keepPolling(ctx context.Context, w subscriptionKey, s *subscription) {
 	if c.options.Steady > 0 {
-		for pause(ctx, c.options.Steady) {
+		for sleep.For(ctx, c.options.Steady) {
 			c.poll(ctx, w, s)
 		}
 		return
@@ -105,7 +106,7 @@ func (c *Client) keepPolling(ctx context.Context, w subscriptionKey, s *subscrip
 	interval := firstPoll
 	lead := c.options.Lead
 	patience := c.options.Patience
-	for wait := firstPoll; pause(ctx, min(wait, pollLimit)); {
+	for wait := firstPoll; sleep.For(ctx, min(wait, pollLimit)); {
 		answer, listing := c.poll(ctx, w, s)
 		if answer.Outcome == model.OK && listing.CacheFor > 0 {
 			interval = listing.CacheFor
@@ -178,7 +179,7 @@ func (c *Client) receive() {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil:
-			pause(c.ctx, receiveRetry)
+			sleep.For(c.ctx, receiveRetry)
 			continue
 		}
 		if ack, err := c.pushed(buffer[:n], from); err == nil {

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 	"muster/registries"
 	"muster/registries/access"
 	"muster/registries/eureka"
@@ -202,10 +203,8 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 			last = now
 			learned(instances)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, fetchEvery) {
 			return ctx.Err()
-		case <-time.After(fetchEvery):
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"muster/model/sleep"
 	"muster/registries"
 )
 
@@ -106,9 +107,7 @@ func (l *lease) write(ctx context.Context, at connection, value []byte, life tim
 		case current != l.revision:
 			l.revision = current
 		default:
-			select {
-			case <-time.After(conflictPause):
-			case <-ctx.Done():
+			if !sleep.For(ctx, conflictPause) {
 				return fmt.Errorf("another write of the key is pending: %w", err)
 			}
 		}

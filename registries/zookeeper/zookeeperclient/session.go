@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"muster/model/sleep"
 	"muster/registries"
 	"muster/registries/access"
 )
@@ -195,10 +196,8 @@ func (s *session) do(ctx context.Context, call func() error) error {
 		if err != nil {
 			return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, pollInterval) {
 			return fmt.Errorf("%w: the server has not accepted the session: %w", registries.ErrNotDone, ctx.Err())
-		case <-time.After(pollInterval):
 		}
 	}
 	done := make(chan error, 1)

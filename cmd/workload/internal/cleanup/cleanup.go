@@ -13,6 +13,7 @@ import (
 
 	"muster/cmd/workload/internal/protocol"
 	"muster/model"
+	"muster/model/sleep"
 	"muster/registries/access"
 )
 
@@ -92,10 +93,8 @@ func (j Job) clean(ctx context.Context) error {
 		case left == nil, errors.Is(failed, access.ErrDenied), round >= minRounds && time.Since(began) > limit:
 			return left
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, cleanPause) {
 			return also(left, ctx.Err())
-		case <-time.After(cleanPause):
 		}
 		if first.Driven != nil && failed != nil { // its session may have ended
 			if err := first.Redrive(); err != nil {

@@ -14,6 +14,7 @@ import (
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
+	"muster/model/sleep"
 )
 
 // Process is the configuration of one workload process. Only Config is required.
@@ -83,10 +84,7 @@ func (p Process) Run(parent context.Context, output io.Writer) (operations int, 
 	// The stage expects this process to live until the end. A guest waits for no signal, so without a timer the Go
 	// runtime would report a deadlock once all clients are done or silent.
 	for ctx.Err() == nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Hour):
-		}
+		sleep.For(ctx, time.Hour)
 	}
 	working.Wait()
 	if p.Withdraws {

@@ -11,6 +11,7 @@ import (
 	"muster/cmd/workload/internal/naming"
 	"muster/cmd/workload/internal/worker"
 	"muster/model"
+	"muster/model/sleep"
 )
 
 // steadyPause is the pause before a steady client that stays at its node repeats a request.
@@ -146,7 +147,7 @@ func (p *pacer) work(ctx context.Context) {
 	for turn := 0; ; turn++ {
 		at := p.first + time.Duration(turn)*p.interval
 		due := p.roster.began.Add(at)
-		if !worker.SleepUntil(ctx, due) {
+		if !sleep.Until(ctx, due) {
 			return
 		}
 		// A process that was paused does not make up for the turns that it has missed.

@@ -3,6 +3,8 @@ package protocol
 import (
 	"context"
 	"time"
+
+	"muster/model/sleep"
 )
 
 // sparePoll is the pause between two attempts to connect to a spare, and spareTimeout the limit of one.
@@ -68,9 +70,7 @@ func (c Cluster) WatchSpares(ctx context.Context, start func(func())) {
 // poll calls done after each sparePoll until it returns true, or ctx ends.
 func poll(ctx context.Context, done func() bool) {
 	for !done() {
-		select {
-		case <-time.After(sparePoll):
-		case <-ctx.Done():
+		if !sleep.For(ctx, sparePoll) {
 			return
 		}
 	}

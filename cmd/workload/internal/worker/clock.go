@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/model"
+	"muster/model/sleep"
 )
 
 // At converts an offset from the start of the workload to a time.
@@ -18,23 +19,7 @@ func (w *Worker) Until(ctx context.Context, moment time.Time) bool {
 	if w.Lockstep > 0 {
 		moment = w.At((moment.Sub(w.began) + w.Lockstep - 1).Truncate(w.Lockstep))
 	}
-	return SleepUntil(ctx, moment)
-}
-
-// SleepUntil sleeps until moment. It returns false if ctx ends first.
-func SleepUntil(ctx context.Context, moment time.Time) bool {
-	delay := time.Until(moment)
-	if delay <= 0 {
-		return ctx.Err() == nil
-	}
-	timer := time.NewTimer(delay)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.Until(ctx, moment)
 }
 
 // MustStop reports whether the clients were asked to stop now, as they do at Load.Stop.
