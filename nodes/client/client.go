@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"strings"
 	"time"
-	"unicode"
 
 	"muster/model"
 	"muster/nodes/client/login"
@@ -21,8 +20,7 @@ const (
 	// apiPrefix is where Nacos serves its naming API (server.servlet.contextPath and
 	// UtilsAndCommons.NACOS_NAMING_CONTEXT).
 	apiPrefix = "/nacos/v1/ns"
-	// javaAgent is the default User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a
-	// registration.
+	// javaAgent is the User-Agent. Servers look at it: Nacos 1.4 takes a PUT from an unknown agent for a registration.
 	javaAgent = "Nacos-Java-Client:v1.4.8"
 )
 
@@ -36,8 +34,6 @@ type Config struct {
 	Timeout time.Duration
 	// ConnectTimeout, if not 0, limits a dial to less than Timeout.
 	ConnectTimeout time.Duration
-	// UserAgent defaults to that of Nacos's 1.x Java client.
-	UserAgent string
 	// Dial opens connections. The default is plain TCP. Its context has the values of the request that needs the
 	// connection, but does not end with that request: it ends after Timeout, or at a HangUp while no request waits for
 	// it. A request takes the first connection that is dialed or becomes free. One that it does not need is kept for
@@ -67,7 +63,6 @@ type Client struct {
 	timeout time.Duration
 	// connectTimeout is at most timeout.
 	connectTimeout time.Duration
-	agent          string
 	api            int
 	onlyV3         bool
 	rewrite        func(method, path string, parameters url.Values) bool
@@ -82,7 +77,7 @@ func New(config Config) (*Client, error) {
 	if config.Timeout <= 0 {
 		return nil, fmt.Errorf("client timeout %v: must be positive", config.Timeout)
 	}
-	c := &Client{timeout: config.Timeout, agent: cmp.Or(config.UserAgent, javaAgent), session: config.Session}
+	c := &Client{timeout: config.Timeout, session: config.Session}
 	c.connectTimeout = min(cmp.Or(config.ConnectTimeout, c.timeout), c.timeout)
 	c.absent, c.rewrite = config.Absent, config.Rewrite
 	if c.api = cmp.Or(config.API, 1); c.api < 1 || c.api > 3 {
@@ -90,9 +85,6 @@ func New(config Config) (*Client, error) {
 	}
 	if config.OnlyV3 {
 		c.api, c.onlyV3 = 3, true
-	}
-	if strings.ContainsFunc(c.agent, unicode.IsControl) {
-		return nil, fmt.Errorf("user agent %q: must have no control characters", c.agent)
 	}
 	scheme := "http"
 	if config.TLS != nil {

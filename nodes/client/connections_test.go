@@ -141,8 +141,6 @@ func TestALineBreakAddsNoHeader(t *testing.T) {
 	require.Equal(t, model.Fail, registry.Send(t.Context(), client.Only(0), "POST", "/?"+header, "").Outcome)
 	require.Equal(t, model.Fail, registry.Send(t.Context(), client.Only(0), "POST"+header, "/", "").Outcome)
 	require.Zero(t, node.dialed)
-	_, err := client.New(client.Config{Nodes: []string{"http://" + first}, Timeout: timeout, UserAgent: header})
-	require.ErrorContains(t, err, "must have no control characters")
 }
 
 // Some of the requests time out, and their late answers must reach nobody.

@@ -32,12 +32,8 @@ func (c *Client) Update(ctx context.Context, route Route, service model.Service,
 	return c.call(ctx, route, c.versioned(v3Admin, write(http.MethodPut, "/instance", describe(service, instance))))
 }
 
-// Patch is like Update, but fails if the node does not have the instance (InstanceController.patch).
-func (c *Client) Patch(ctx context.Context, route Route, service model.Service, instance model.Instance) Answer {
-	return c.PatchExcept(ctx, route, service, instance, nil)
-}
-
-// PatchExcept is like Patch, but keeps some of the operator's values as they are; see model.Record.Names.
+// PatchExcept is like Update, but fails if the node does not have the instance (InstanceController.patch). It keeps
+// some of the operator's values as they are; see model.Record.Names.
 func (c *Client) PatchExcept(
 	ctx context.Context, route Route, service model.Service, instance model.Instance, kept []string,
 ) Answer {

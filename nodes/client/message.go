@@ -31,7 +31,7 @@ func (c *Client) message(host string, r request, token string) ([]byte, error) {
 			message = append(message, part...)
 		}
 	}
-	add(r.method, " ", target, " HTTP/1.1\r\nHost: ", host, "\r\nUser-Agent: ", c.agent, "\r\n")
+	add(r.method, " ", target, " HTTP/1.1\r\nHost: ", host, "\r\nUser-Agent: ", javaAgent, "\r\n")
 	expectsBody := r.method == http.MethodPost || r.method == http.MethodPut || r.method == http.MethodPatch
 	if expectsBody || content != "" {
 		add("Content-Length: ", strconv.Itoa(len(content)), "\r\n")
