@@ -54,11 +54,8 @@ func Set(kinds ...NoteKind) NoteSet {
 // Has reports whether k is in s.
 func (s NoteSet) Has(k NoteKind) bool { return s&(1<<k) != 0 }
 
-// AllNotes holds every kind. ConnectionNotes omits the per-packet kinds.
-var (
-	AllNotes        = NoteSet(1<<noteKinds - 1)
-	ConnectionNotes = Set(NoteConnect, NoteEstablished, NoteRefused, NoteAccept, NoteReset, NoteTimedOut, NoteFinished)
-)
+// AllNotes holds every kind.
+const AllNotes = NoteSet(1<<noteKinds - 1)
 
 // Note is something that happened on the network.
 type Note struct {

@@ -107,10 +107,3 @@ func (s *Stream) Fill(p []byte) {
 		copy(p, rest[:])
 	}
 }
-
-// Shuffle puts n things into random order by swapping pairs.
-func (s *Stream) Shuffle(n int, swap func(i, j int)) {
-	for i := n - 1; i > 0; i-- {
-		swap(i, s.IntN(i+1))
-	}
-}

@@ -81,11 +81,3 @@ func TestChanceDrawsAlways(t *testing.T) {
 	require.True(t, b.Chance(1))
 	require.Equal(t, a, b)
 }
-
-func TestShuffleKeepsAll(t *testing.T) {
-	s := random.New(3).Stream("shuffle")
-	p := []int{0, 1, 2, 3, 4, 5, 6, 7}
-	s.Shuffle(len(p), func(i, j int) { p[i], p[j] = p[j], p[i] })
-	require.ElementsMatch(t, []int{0, 1, 2, 3, 4, 5, 6, 7}, p)
-	require.NotEqual(t, []int{0, 1, 2, 3, 4, 5, 6, 7}, p)
-}
