@@ -54,6 +54,7 @@
 //	the key that sets its limit                  checker/measure/objectives.go
 //	a new row in the table of a run              the steps at Rows in checker/account/design.go
 //	the harms of a run                           checker/measure/harms.go
+//	the life of an instance, and its troubles    checker/life
 //	the advice when undecided                    checker/story/advice.go
 //
 // The package must not import the simulator, the node or scenarios.

@@ -3,12 +3,14 @@ package checker
 import (
 	"slices"
 
+	"muster/checker/account"
 	"muster/checker/facts"
 	"muster/checker/history"
 	"muster/checker/internal/exercise"
 	"muster/checker/internal/incident"
 	"muster/checker/internal/lapse"
 	"muster/checker/internal/reach"
+	"muster/checker/life"
 	"muster/checker/measure"
 	"muster/checker/story"
 	"muster/checker/verdict"
@@ -19,11 +21,23 @@ import (
 // figuresOf returns the figures of a run, with the sentences about its faults.
 func figuresOf(in history.Input, verdicts []verdict.Verdict) measure.Figures {
 	f := measure.Measure(in, verdicts)
-	f.Paths.Faults, f.Paths.OtherFaults = story.Faults(story.Input{
-		Run: in.Run, Plan: in.Plan, Events: in.Events, History: in.History, Delays: in.Delays, End: in.End(),
-		Routine: in.Routine(),
-	}, f.Paths.Sides[0].Span())
+	f.Paths.Faults, f.Paths.OtherFaults = story.Faults(storyInput(in), f.Paths.Sides[0].Span())
 	return f
+}
+
+func storyInput(in history.Input) story.Input {
+	return story.Input{
+		Run: in.Run, Plan: in.Plan, History: in.History, Events: in.Events, Delays: in.Delays, End: in.End(),
+		Bounds: storyBounds(in.Bounds), Operations: in.Operations(), Routine: in.Routine(),
+		Vacancies: lapse.Vacancies(in),
+	}
+}
+
+// Lives returns the lives of a run's instances, and its faults.
+func Lives(in Input) (life.Index, []account.Fault) {
+	indexed := in.indexed()
+	faults, _ := story.Faults(storyInput(indexed), facts.Span{To: facts.Never})
+	return life.NewIndex(indexed), faults
 }
 
 // addPrecedents sets the Before of each incident and missed objective.
@@ -31,16 +45,18 @@ func addPrecedents(in history.Input, verdicts []verdict.Verdict) {
 	if !slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Outcome == verdict.Violated }) {
 		return
 	}
-	precedents := story.NewPrecedents(story.Input{
-		Run: in.Run, Plan: in.Plan, Events: in.Events, Delays: in.Delays, Bounds: storyBounds(in.Bounds),
-		End: in.End(), Operations: in.Operations(), Routine: in.Routine(), Vacancies: lapse.Vacancies(in),
-	})
+	precedents := story.NewPrecedents(storyInput(in))
+	lives := life.NewIndex(in)
+	withTroubles := func(before verdict.Before, e verdict.Evidence) verdict.Before {
+		before.Instance, before.Troubles = lives.Troubles(e)
+		return before
+	}
 	for n, v := range verdicts {
 		for m, i := range v.Incidents {
-			v.Incidents[m].Before = precedents.Of(i)
+			v.Incidents[m].Before = withTroubles(precedents.Of(i), i.Evidence)
 		}
 		if v.Objective != nil && v.Outcome == verdict.Violated && len(v.Evidence) > 0 {
-			verdicts[n].Before = precedentsOfMiss(precedents, v)
+			verdicts[n].Before = withTroubles(precedentsOfMiss(precedents, v), v.Evidence[0])
 		}
 	}
 }

@@ -52,7 +52,7 @@ func (r Result) briefWithNotes() brief.Brief {
 // title names the run: "calm [registry: etcd@3.6.16] seed 1".
 func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
 
-// lastRows returns the path of the report, and the next command if the run has failed.
+// lastRows returns the path of the report, and the commands to run next if the run has failed.
 func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	if r.Folder != "" {
 		rows = append(rows, brief.Row{Label: "report", Text: r.Folder.Path(run.ReportFile)})
@@ -60,13 +60,14 @@ func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	// Repeating an undecided run does not decide it, but may be the only way to see its report.
 	lacksReport := r.Folder == "" && len(b.Items) > 0
 	if slices.ContainsFunc(b.Items, brief.Item.Fails) || r.cutShort() || lacksReport {
-		rows = append(rows, brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)})
+		next := brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)}
+		rows = append(rows, b.TraceRow(r.Folder), next)
 	}
 	return rows
 }
 
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
-// what to run next. An empty title stands for the run's own. The notes precede the last two lines.
+// what to run next. An empty title stands for the run's own. The notes precede the report.
 func (r Result) Screen(title string, notes ...string) string {
 	b := r.briefWithNotes()
 	for _, note := range notes {

@@ -56,6 +56,8 @@ func newFailureKinds() *failureKinds { return &failureKinds{first: map[signature
 type screen struct {
 	title string
 	brief.Brief
+	// folder is empty until it has been written.
+	folder run.Folder
 }
 
 // ending returns the end of a failing seed's log: its failure, unless another seed has shown that, and one command.
@@ -69,7 +71,8 @@ func (a *attempt) ending() string {
 		return "next    " + rows[0].Text
 	}
 	if a.next != "" { // a test links no plots, so it writes no report
-		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: "the next command writes it"})
+		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: "the next command writes it"},
+			a.failure.TraceRow(a.failure.folder))
 	}
 	return "\n" + strings.Join(a.failure.Screen(a.failure.title, rows...), "\n")
 }
@@ -100,7 +103,7 @@ func (s *session) show(t *testing.T, a *attempt, failed simtestcore.Result, head
 	if a.blameless || !failed.Closed {
 		return
 	}
-	a.failure = &screen{fmt.Sprintf("%s seed %d", a.test, a.seed), failed.Brief()}
+	a.failure = &screen{title: fmt.Sprintf("%s seed %d", a.test, a.seed), Brief: failed.Brief()}
 	if heading != "" {
 		t.Logf("%s:\n%s", heading, failed.Story())
 	}
@@ -112,6 +115,7 @@ func (s *session) show(t *testing.T, a *attempt, failed simtestcore.Result, head
 		t.Log(err)
 		return
 	}
+	a.failure.folder = folder
 	s.findCause(t, a, failed, folder)
 }
 

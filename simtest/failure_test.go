@@ -28,7 +28,7 @@ func TestAFailingSeedEndsWithOneCommand(t *testing.T) {
 			{At: 4 * time.Second, Text: "kill n3", HadEffect: true},
 		},
 	}
-	a.failure, a.next = &screen{"T seed 2", failed.Brief()}, "muster explain f"
+	a.failure, a.next = &screen{title: "T seed 2", Brief: failed.Brief()}, "muster explain f"
 	require.Equal(t, `
 T seed 2: FAILED
 

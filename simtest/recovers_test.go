@@ -1,12 +1,14 @@
 package simtest
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"muster/checker"
 	"muster/checker/measure"
 	"muster/checker/verdict"
 	"muster/model"
@@ -99,6 +101,18 @@ func TestRecoversBlamesAStuckConsumer(t *testing.T) {
 		[]model.Call{model.ProviderStarted, model.ProgramPaused, model.ProgramResumed, model.ProgramStopped},
 		statusesOf(history, "shop", "n1"))
 	require.InDelta(t, 48, seconds["dead_listed"], 5, "the lease, and the limit")
+
+	// The failure offers the life of the dead provider, and the run folder has it.
+	folder := run.Folder(t.TempDir())
+	require.NoError(t, r.WriteFolder(folder, t.Name(), "go test"))
+	require.Equal(t, "muster trace f --instance n1", r.Brief().TraceRow("f").Text)
+	in, _, err := checker.ReadInput(folder)
+	require.NoError(t, err)
+	lives, faults := checker.Lives(in)
+	found, err := lives.Find("n1")
+	require.NoError(t, err)
+	require.Regexp(t, "front lists it.*n1 was paused.*n1 was stopped.*nacos1 does not list it",
+		fmt.Sprint(lives.Of(found[0], faults)))
 }
 
 func TestRecoversWithSeveralServices(t *testing.T) {

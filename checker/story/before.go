@@ -22,7 +22,7 @@ type Precedents struct {
 	actions []*model.Operation
 }
 
-// NewPrecedents indexes a run. It does not need the input's history.
+// NewPrecedents indexes a run.
 func NewPrecedents(in Input) Precedents {
 	p := Precedents{in: in}
 	p.faults = slices.DeleteFunc(faultEvents(in), func(h event) bool { return !h.disturbs })

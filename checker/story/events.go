@@ -24,7 +24,7 @@ type event struct {
 }
 
 // Faults describes the faults, the routine operations, the exits and the deaths of clients and servers in a run.
-// inForce has those of a period, and others the rest. It does not need the input's operations.
+// inForce has those of a period, and others the rest.
 func Faults(in Input, period span) (inForce, others []account.Fault) {
 	all := slices.Concat(faultEvents(in), requestEvents(in), silences(in), serverDeaths(in))
 	for _, exit := range in.Plan.Exits {

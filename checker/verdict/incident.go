@@ -79,6 +79,10 @@ type Before struct {
 	Others int     `json:"others,omitempty"`
 	// Calm is set if no node or link had a fault until then.
 	Calm bool `json:"calm,omitempty"`
+	// Instance names the instance that the failure is about, if any. Troubles describe the last calls about it that
+	// failed or got no answer, and the last absence of its client, in the order of time.
+	Instance string  `json:"instance,omitempty"`
+	Troubles []Event `json:"troubles,omitempty"`
 }
 
 // Event is a sentence about something that began at T.

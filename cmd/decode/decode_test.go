@@ -32,16 +32,24 @@ func withLength(text string) string {
 
 // distroCalls returns what a gRPC client sends for some requests, each split over two frames.
 func distroCalls(t testing.TB, bodies ...string) string {
-	out, block := bytes.NewBufferString(http2.ClientPreface), new(bytes.Buffer)
+	return http2.ClientPreface + grpcFrames(t, "/Request/request", "DistroDataRequest", bodies...)
+}
+
+// grpcFrames returns one direction of some calls of a method. Nacos's stream is one call with all bodies.
+func grpcFrames(t testing.TB, method, kind string, bodies ...string) string {
+	out, block := new(bytes.Buffer), new(bytes.Buffer)
 	framer, headers := http2.NewFramer(out, nil), hpack.NewEncoder(block)
 	for i, body := range bodies {
 		stream := uint32(2*i + 1)
-		require.NoError(t, headers.WriteField(hpack.HeaderField{Name: ":path", Value: "/Request/request"}))
+		if method == nacosStream {
+			stream = 1
+		}
+		require.NoError(t, headers.WriteField(hpack.HeaderField{Name: ":path", Value: method}))
 		require.NoError(t, framer.WriteHeaders(http2.HeadersFrameParam{
 			StreamID: stream, BlockFragment: block.Next(block.Len()), EndHeaders: true,
 		}))
 		payload, err := proto.Marshal(&rpc.Payload{
-			Metadata: &rpc.Metadata{Type: "DistroDataRequest"}, Body: &anypb.Any{Value: []byte(body)},
+			Metadata: &rpc.Metadata{Type: kind}, Body: &anypb.Any{Value: []byte(body)},
 		})
 		require.NoError(t, err)
 		message := []byte("\x00" + withLength(string(payload)))
@@ -81,6 +89,14 @@ func conversations(t testing.TB) []conversation {
 				`{"dataOperation":"CHANGE","removed":[{"clientId":"c"}]}`), "", []string{
 				"1 Distro DistroDataRequest CHANGE, 1 changed [orders 10.1.0.7:80]",
 				"2 Distro DistroDataRequest CHANGE, 1 removed [orders 10.1.0.7:80]",
+			},
+		},
+		{
+			"pushes, and answers in another order",
+			http2.ClientPreface + grpcFrames(t, nacosStream, "Out", `{}`, `{"requestId":"8"}`, `{"requestId":"7"}`),
+			grpcFrames(t, nacosStream, "Back", `{"requestId":"7"}`, `{"requestId":"8"}`, `{"requestId":"9"}`),
+			[]string{
+				"1 gRPC Out []", "2 gRPC Out []", "3 gRPC Out []", "3 gRPC Back []", "2 gRPC Back []", "6 gRPC Back []",
 			},
 		},
 		{

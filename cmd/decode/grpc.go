@@ -18,6 +18,8 @@ const (
 	grpcPrefix = 5
 	// headerTable is the initial size of the HPACK table.
 	headerTable = 4096
+	// nacosStream is the method of the stream on which a Nacos server sends requests to a client.
+	nacosStream = "/BiRequestStream/requestBiStream"
 )
 
 // readGRPC reads the messages of gRPC calls, and how calls failed. Frames that only keep the connection going yield
@@ -26,13 +28,14 @@ func readGRPC(out, back []byte) (requests, answers []piece) {
 	if !bytes.HasPrefix(out, []byte(http2.ClientPreface)) {
 		return nil, nil
 	}
-	methods := map[int]string{}
-	requests = grpcPieces(out, len(http2.ClientPreface), methods)
-	return requests, grpcPieces(back, 0, methods)
+	methods, pushes := map[int]string{}, map[string]int{}
+	requests = grpcPieces(out, len(http2.ClientPreface), methods, pushes)
+	return requests, grpcPieces(back, 0, methods, pushes)
 }
 
-// grpcPieces reads one direction, starting at an offset. It records each stream's method in methods.
-func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
+// grpcPieces reads one direction, starting at an offset. It records each stream's method in methods, and the exchange
+// of each request ID on Nacos's stream in pushes.
+func grpcPieces(flow []byte, end int, methods map[int]string, pushes map[string]int) (pieces []piece) {
 	left := bytes.NewReader(flow[end:])
 	framer := http2.NewFramer(nil, left)
 	framer.ReadMetaHeaders = hpack.NewDecoder(headerTable, nil)
@@ -67,7 +70,10 @@ func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
 				}
 				p := grpcMessage(methods[stream], unpacked(data[grpcPrefix:size]))
 				p.end, p.exchange = end, stream
-				if count[stream]++; count[stream] > 1 { // messages of a long-lived stream cannot be paired
+				count[stream]++
+				if methods[stream] == nacosStream {
+					p.exchange = exchangeOfPush(p, pushes)
+				} else if count[stream] > 1 { // messages of a long-lived stream cannot be paired
 					p.exchange = alone
 				}
 				pieces, data = append(pieces, p), data[size:]
@@ -77,10 +83,23 @@ func grpcPieces(flow []byte, end int, methods map[int]string) (pieces []piece) {
 	}
 }
 
+// exchangeOfPush pairs the messages on Nacos's stream, where the server asks and the client repeats the request's ID.
+// Its numbers are below alone, so that they differ from those of streams.
+func exchangeOfPush(p piece, pushes map[string]int) int {
+	id := objectOf(p.body).text("requestId")
+	if id == "" {
+		return alone
+	}
+	if pushes[id] == 0 {
+		pushes[id] = alone - 1 - len(pushes)
+	}
+	return pushes[id]
+}
+
 // grpcMessage reads Nacos's payload: the name of a type, and JSON. Other services' messages stay as they are.
 func grpcMessage(method, content string) piece {
 	var payload rpc.Payload
-	nacos := method == "/Request/request" || method == "/BiRequestStream/requestBiStream"
+	nacos := method == "/Request/request" || method == nacosStream
 	if !nacos || proto.Unmarshal([]byte(content), &payload) != nil {
 		return piece{protocol: "gRPC", summary: fmt.Sprintf("%s, %d bytes", method, len(content)), body: content}
 	}

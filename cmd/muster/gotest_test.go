@@ -96,14 +96,17 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 	expect(exit.OK, "the same run, bit for bit", "replay")
 	expect(exit.OK, `(?s)writes 4 bytes.*/log vanished`, "replay", "--from=0s", "--kind=disk")
 	expect(exit.OK, `(?s)n1 +\S+ +crashed +1 +00:00:01.500.*Active faults\n  crash n1`, "replay", "--until=1.5s")
-	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404`, "trace", "--messages")
-	expect(exit.OK, `n1: goroutine \d+ and 2 more \[sleep, [45]\d\dms\]:\nmain.wait`, "replay", "--until=0.5s", "--stacks=n1")
+	expect(exit.OK, `n1: goroutine \d+ and 2 more \[sleep, [45]\d\dms\]:\nmain.wait`,
+		"replay", "--until=0.5s", "--stacks=n1")
 	expect(exit.Failed, `muster: n1 runs no program at 1.5s`, "replay", "--until=1.5s", "--stacks=n1")
 	expect(exit.Failed, `muster: n1 does not listen on TCP port 80`, "replay", "--until=0.5s", "--request=n1:80/")
 	expect(exit.OK, `s +n1 +main.go:14  name="/log"  err != nil=true\n.*the same run, bit for bit`,
 		"replay", "--print=main.go:14: name, err != nil")
-	expect(exit.Failed, `muster: the expressions must.*\n  main.go:14: undefined: x\n$`, "replay", "--print=main.go:14: x")
+	expect(exit.Failed, `muster: the expressions must.*\n  main.go:14: undefined: x\n$`,
+		"replay", "--print=main.go:14: x")
 	expect(exit.Failed, `no program of the run is built from none.go`, "replay", "--print=none.go:1: x")
+	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404 [^\n]*answers the request of [^\n]*GET /tea`, "trace", "--messages")
+	expect(exit.Failed, "the run has no instances", "trace", "--instance=10.1.0.1:8080")
 	expect(exit.Failed, "must be a new or empty folder", "replay", "--out", out)
 	expect(exit.OK, `(?s)What experiments show.*clean seeds of the test.*report.html`, "explain")
 	page, err := os.ReadFile(run.Folder(folder).Path(run.ReportFile))

@@ -86,3 +86,16 @@ func TestNext(t *testing.T) {
 	require.NoError(t, RecordEdits(folder, Edits{Against: "HEAD"}))
 	require.Equal(t, "muster explain "+string(folder)+" --against HEAD", Next(folder, simulated, failed))
 }
+
+func TestAFailureOfAnInstanceNamesItsTroublesAndItsTrace(t *testing.T) {
+	v := late()
+	require.Zero(t, Of(run.Run{}, []verdict.Verdict{v}).TraceRow("cut"))
+
+	before := &v.Incidents[0].Before
+	before.Instance = "10.1.0.3:8080"
+	before.Troubles = []verdict.Event{{Text: "e3 fell silent."}, {Text: "Its heartbeat failed."}}
+	b := Of(run.Run{}, []verdict.Verdict{v})
+	require.Contains(t, b.String(), "n3 was cut off. About 10.1.0.3:8080: e3 fell silent. Its heartbeat failed.")
+	require.Equal(t, Row{"trace", "muster trace 'my run' --instance 10.1.0.3:8080"}, b.TraceRow("my run"))
+	require.Zero(t, b.TraceRow(""))
+}

@@ -115,6 +115,10 @@ func (b Brief) Paragraphs() (all [][]string) {
 			texts = append(texts, label+before)
 			label = "Also before: "
 		}
+		if troubles := describeTroubles(item.Before); troubles != "" && !said[troubles] {
+			texts = append(texts, troubles)
+			said[troubles] = true
+		}
 		texts = slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 		if last := len(texts) - 1; item.Violates != "" {
 			texts[last] += " " + item.Violates
@@ -122,6 +126,18 @@ func (b Brief) Paragraphs() (all [][]string) {
 		all = append(all, texts)
 	}
 	return all
+}
+
+// describeTroubles returns the calls and absences that can explain a failure of one instance, or "".
+func describeTroubles(before verdict.Before) string {
+	if len(before.Troubles) == 0 {
+		return ""
+	}
+	text := "About " + before.Instance + ":"
+	for _, e := range before.Troubles {
+		text += " " + e.Text
+	}
+	return text
 }
 
 // describeBefore returns the most relevant events in the order of time, unless they are all in said. It adds them

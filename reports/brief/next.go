@@ -50,3 +50,14 @@ func Next(folder run.Folder, r run.Run, verdicts []verdict.Verdict) string {
 	}
 	return run.CommandLine(command...)
 }
+
+// TraceRow returns the command that prints the life of the first instance that a failure is about. The row is empty if
+// there is no such instance, or no folder.
+func (b Brief) TraceRow(folder run.Folder) Row {
+	for _, item := range b.Items {
+		if name := item.Before.Instance; name != "" && folder != "" {
+			return Row{"trace", run.CommandLine("muster", "trace", string(folder), "--instance", name)}
+		}
+	}
+	return Row{}
+}

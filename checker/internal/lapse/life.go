@@ -29,6 +29,14 @@ type life struct {
 	live, healthy []facts.Span
 	// It is deregistered in gone, and has no living client in dead.
 	gone, dead []facts.Span
+	// skipped are the periods in which its owner ran, and skipped heartbeats on purpose.
+	skipped []facts.Span
+}
+
+// SkippedHeartbeats returns the owner of an instance, and when it skipped heartbeats on purpose.
+func SkippedHeartbeats(in history.Input, id facts.InstanceID) (owner string, gaps []facts.Span) {
+	l := lifeOf(in, allowed.Of(in).Instance(id, true))
+	return l.owner, l.skipped
 }
 
 // lifeOf returns the life of an ephemeral instance. It has no owner if nobody registered it.
@@ -42,6 +50,7 @@ func lifeOf(in history.Input, i *allowed.Instance) (l life) {
 	absent := m.Deaths()
 	if m.Load.Variety.Lapses && !m.UsesConnection(l.owner) {
 		absent = withSkippedHeartbeats(in, absent, l.owner, i.Actions, heartbeatGaps(i.Actions, tried, end))
+		l.skipped = absent[l.owner][len(m.Deaths()[l.owner]):]
 	}
 	while := func(holds func(allowed.States) bool) []facts.Span {
 		return i.Periods(0, func(horizon, answered time.Duration) bool {

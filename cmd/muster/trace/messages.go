@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"muster/internal/runner/runs"
 	"muster/model/run"
@@ -32,8 +33,8 @@ func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
 	}
 	known := newMachineNames(filter.Machines, string(folder))
 	out := bufio.NewWriter(t.Stdout)
-	var selected []run.Message
-	for _, m := range kept.Messages {
+	var selected []message
+	for _, m := range paired(kept.Messages) {
 		record := &trace.Record{At: m.Sent, Machine: m.From, Peer: m.To}
 		known.add(record)
 		if filter.Wants(record) {
@@ -63,9 +64,40 @@ func (t Trace) printMessages(ctx context.Context, filter trace.Filter) error {
 	return nil
 }
 
-func printMessage(out io.Writer, m run.Message, body bool) {
+// message is a decoded message. Request is nil unless it is an answer.
+type message struct {
+	run.Message
+	Request *request `json:"request,omitempty"`
+}
+
+// request is what an answer says of its request.
+type request struct {
+	Sent    time.Duration `json:"sent_ns"`
+	Summary string        `json:"summary"`
+}
+
+// paired gives each answer its request: the first message of its exchange, if that went the other way.
+func paired(messages []run.Message) (all []message) {
+	firsts := map[int]run.Message{}
+	for _, m := range messages {
+		one := message{Message: m}
+		if first, found := firsts[m.Exchange]; !found {
+			firsts[m.Exchange] = m
+		} else if first.From == m.To {
+			one.Request = &request{first.Sent, first.Summary}
+		}
+		all = append(all, one)
+	}
+	return all
+}
+
+func printMessage(out io.Writer, m message, body bool) {
 	fmt.Fprintf(out, "%14.9fs  %-7s > %-7s  %-6s  %s", m.Sent.Seconds(), m.From, m.To, m.Protocol,
 		words.OneLine(m.Summary))
+	if r := m.Request; r != nil {
+		fmt.Fprintf(out, "  [after %s, answers the request of %.9fs: %s]",
+			words.Bound((m.Sent - r.Sent).Round(time.Microsecond)), r.Sent.Seconds(), words.OneLine(r.Summary))
+	}
 	if m.Arrived == 0 {
 		fmt.Fprint(out, " (never arrived)")
 	}

@@ -22,7 +22,9 @@ type Trace struct {
 	// Messages prints the messages between machines instead of trace records. Bodies does so too, with their bodies.
 	Messages, Bodies bool
 	// Delays prints the delays of goroutines instead.
-	Delays         bool
+	Delays bool
+	// Instance prints the life of the instances with this name instead.
+	Instance       string
 	Stdout, Stderr io.Writer
 }
 
@@ -34,6 +36,12 @@ func (t Trace) Run(ctx context.Context) error {
 	}
 	if r, err := run.Folder(t.Path).ReadRun(); err == nil && r.Lasted > 0 && t.From.Duration > r.Lasted {
 		return fmt.Errorf("%s: %w", t.Path, t.From.Within("--from", r.Lasted))
+	}
+	if t.Instance != "" {
+		if err := t.printInstance(selected.filter); err != nil {
+			return fmt.Errorf("%s: %w", t.Path, err)
+		}
+		return nil
 	}
 	if t.Delays {
 		return t.printDelays(selected.filter)
