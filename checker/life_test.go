@@ -68,6 +68,13 @@ func TestALifeHasTheRequestsOfScripts(t *testing.T) {
 		lifeOf(t, s, "10.0.0.1:80")[1:])
 }
 
+func TestALifeHasTheHeartbeatsThatAClientSkipped(t *testing.T) {
+	i := instance(1, "1")
+	s := ephemeralSketch(48).underLoad(`{"variety": {"lapses": true}}`).registers("e1", i, 1, 1.1)
+	s.writes("e1", model.Heartbeat, i, 5, 5.1, model.OK).writes("e1", model.Heartbeat, i, 45, 45.1, model.OK)
+	require.Contains(t, lifeOf(t, s, "e1"), "5.1 e1 sent no heartbeat until 45.0 s")
+}
+
 func TestAnInstanceThatNobodyRegisteredHasALife(t *testing.T) {
 	s := persistentSketch().observes("n3", 5, 9, instance(7, "1"))
 	require.Equal(t, []string{`5.0 n3 lists it with weight 1 {version: "1"}`}, lifeOf(t, s, "10.0.0.7:80"))
@@ -94,7 +101,8 @@ func TestAViolationNamesTheTroublesOfItsInstance(t *testing.T) {
 	for _, sent := range []float64{6, 7, 8} { // they must not crowd out the registration
 		s.writes("e1", model.Heartbeat, first, sent, sent+0.5, model.Unknown)
 	}
-	s.writes("e1", model.Heartbeat, first, 9, 9.1, model.Fail).writes("e2", model.Heartbeat, other, 9, 9.5, model.Unknown)
+	s.writes("e1", model.Heartbeat, first, 9, 9.1, model.Fail)
+	s.writes("e2", model.Heartbeat, other, 9, 9.5, model.Unknown)
 	s.registers("e1", second, 11, 11.1).heartbeats("e1", second, 15, 80).heartbeats("e2", other, 5, 80)
 	s.writes("e1", model.Heartbeat, second, 61, 62, model.Unknown) // after the violation
 	s.allObserve(12, 39, second, other).allObserve(40, 79, instance(1, "never written"), other)

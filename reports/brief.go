@@ -60,14 +60,14 @@ func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {
 	// Repeating an undecided run does not decide it, but may be the only way to see its report.
 	lacksReport := r.Folder == "" && len(b.Items) > 0
 	if slices.ContainsFunc(b.Items, brief.Item.Fails) || r.cutShort() || lacksReport {
-		next := brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)}
-		rows = append(rows, b.TraceRow(r.Folder), next)
+		rows = slices.Insert(rows, 0, b.TraceRow(r.Folder))
+		rows = append(rows, brief.Row{Label: "next", Text: brief.Next(r.Folder, r.Run, r.Verdicts)})
 	}
 	return rows
 }
 
 // Screen describes a failed run for a terminal: what clients suffered, what came before, where the report is, and
-// what to run next. An empty title stands for the run's own. The notes precede the report.
+// what to run next. An empty title stands for the run's own. The notes precede the last rows.
 func (r Result) Screen(title string, notes ...string) string {
 	b := r.briefWithNotes()
 	for _, note := range notes {

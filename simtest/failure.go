@@ -71,8 +71,8 @@ func (a *attempt) ending() string {
 		return "next    " + rows[0].Text
 	}
 	if a.next != "" { // a test links no plots, so it writes no report
-		rows = slices.Insert(rows, 0, brief.Row{Label: "report", Text: "the next command writes it"},
-			a.failure.TraceRow(a.failure.folder))
+		rows = slices.Insert(rows, 0, a.failure.TraceRow(a.failure.folder),
+			brief.Row{Label: "report", Text: "the next command writes it"})
 	}
 	return "\n" + strings.Join(a.failure.Screen(a.failure.title, rows...), "\n")
 }
