@@ -48,6 +48,12 @@ func TestProbed(t *testing.T) {
 			serves(b, model.ServerListens, 1).registers("v2", b, 1, 2).
 			serves(a, model.ServerGone, 20).serves(a, model.ServerListens, 50)
 	}
+	killed := func() *sketch {
+		s := persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
+			serves(b, model.ServerListens, 23).registers("v2", b, 23, 24).stopsClients(run.KindKill, "clients-1", 20, 22)
+		s.in.Run.Clients["clients-1"] = []string{"v"}
+		return s
+	}
 	busy := func(noticed float64) *sketch {
 		s := two().allObserve(3, noticed, a, b).allObserve(noticed, 60, sick(a), b).allObserve(60, 90, a, b)
 		s.in.Run.Details = []byte(`{"load": {"variety": {"probe": "busy"}}}`)
@@ -79,6 +85,8 @@ func TestProbed(t *testing.T) {
 			Holds, "no server was back"},
 		{"during a cut nothing is judged, after it everything is", two().fault("isolate", 22, 30).
 			allObserve(3, 59, a, b).allObserve(61, 90, a, b), Holds, "not checked: of 2 servers, none was down"},
+		{"it was killed with its client", killed().allObserve(25, 90, sick(a), b), Holds, "1 outage"},
+		{"which must be noticed too", killed().allObserve(25, 90, a, b), Violated, "down since 20.000 s"},
 		{"never registered", persistentSketch().serves(a, model.ServerListens, 1).serves(a, model.ServerGone, 20).
 			allObserve(3, 90, a), Undecided, "of 0 servers"},
 	})
