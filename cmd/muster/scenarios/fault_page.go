@@ -50,7 +50,7 @@ const disksNote = "\n" +
 	"The data folder is `/data` on simulated machines. A node may refuse to start with a folder that was damaged,\n" +
 	"wiped or restored. It then counts as [dead](obligations.md#faults-that-stay), and the run continues.\n" +
 	"After a wipe or a restore, [an exit is tolerated](tolerances.md), but a panic is not.\n" +
-	"A later step that would stop such a node again is skipped.\n\n" +
+	"A later step that stops such a node again keeps it down; an `optional` step is skipped.\n\n" +
 	"### Disk modes\n\n" +
 	"A sync makes durable what was written before the call, and a write with `O_SYNC` its own pages. What else\n" +
 	"survives a crash depends on the mode:\n\n" +

@@ -111,7 +111,7 @@ var notes = withObjectives(map[string]note{
 	"ignore": {values: spelled(verdict.Ignorable...),
 		says: "Properties to switch off. Otherwise they are judged where they apply, even if `expect` omits them."},
 	"objectives": {says: "[Limits](objectives.md) on what clients experience. A run that exceeds one fails."},
-	"zone_objectives": {says: "Objectives that cover [only one zone](objectives.md#zones): " +
+	"zone_objectives": {says: "Objectives that cover [only one zone](objectives.md#zones), or only `subscribers`: " +
 		"`{east: {write_outage: 15s}}`."},
 	"zone_objectives.zone": {required: true, says: "The name of the zone."},
 	zoneLimits:             {says: "Its limits."},
@@ -134,8 +134,7 @@ var notes = withObjectives(map[string]note{
 		says: "Further nodes, numbered after the members. They start when `add-node` or " +
 			"`replace-node` names them, and count towards the limit of nodes. Clients and observers call a spare " +
 			"only once it accepts connections."},
-	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`. " +
-		"Only the flag also lengthens the run for slow restarts."},
+	"cluster.as_nacos": {says: "Makes muster's node behave as Nacos does, as with `--as-nacos`."},
 	"cluster.nacos_release": {says: "[The release of Nacos](timings.md#releases) to imitate, such as `2.2.3`. " +
 		"`--as-nacos=RELEASE` replaces it."},
 	"cluster.failpoints": {says: "Defects that are on from the start, as with `--defect`: " +
@@ -190,7 +189,7 @@ var notes = withObjectives(map[string]note{
 			"`nacos2`. Observers always use HTTP."},
 	"load.subscribers": {usual: "3, with the default clients",
 		says: "Clients that each subscribe to one ephemeral service, and record every update. Over " +
-			"HTTP they poll every 10 s, and get UDP pushes in between. `pushed` and `no-repeat` need them."},
+			"HTTP they poll every 10 s, and get UDP pushes in between."},
 	"load.zones": {usual: "an equal share of each kind",
 		says: "The clients of each [zone](scenarios.md#zones): `{east: {ephemeral_clients: 10, subscribers: 2}}`. " +
 			"It also takes `persistent_clients`."},
@@ -257,8 +256,8 @@ var notes = withObjectives(map[string]note{
 	"load.warm_up": {usual: "8s, or less before an early step",
 		says: "How long clients wait before their first operation."},
 	"load.stop": {usual: "after the recovery, or shortly before a given `lasts`",
-		says: "When clients stop their operations; 0 means never. Heartbeats and observers continue. It " +
-			"must not be after `lasts`."},
+		says: "When clients stop their operations; 0 means never. Heartbeats, observers and steady calls " +
+			"continue. It must not be after `lasts`."},
 	"load.lockstep": {says: "Clients act only at multiples of this time, so that their requests contend."},
 	"load.rewrite_all": {
 		says: "Persistent clients keep rewriting a few addresses. Lists stay short, but a later write can hide a loss.",
@@ -281,8 +280,7 @@ var notes = withObjectives(map[string]note{
 	"load.steady_calls.servers": {says: "Adds a persistent instance for each node, whose server keeps dying and " +
 		"returning."},
 	"load.silences": {usual: "one in each fault, with an objective on dead instances",
-		says: "Periods in which an ephemeral client sends nothing, as if it had died. `expiry` " +
-			"needs one."},
+		says: "Periods in which an ephemeral client sends nothing, as if it had died."},
 	"load.silences.client": {required: true, positive: true, maximum: model.MaxClients,
 		says: "The ephemeral client."},
 	"load.silences.from": {says: "When the silence begins."},
@@ -290,7 +288,7 @@ var notes = withObjectives(map[string]note{
 		"connection stays open, as when its machine loses power. It excludes `for`."},
 	"load.silences.for": {says: "How long it lasts; 0 means to the end. One client's silences must not overlap."},
 	"load.servers": {says: "Servers that each listen on a port, and register it as a persistent instance. The " +
-		"registry has to probe them. `probed` needs two."},
+		"registry has to probe them."},
 	"load.servers_also_in": {says: "A second namespace in which the servers register."},
 	"load.outages":         {says: "Periods in which a server fails its health checks."},
 	"load.outages.server": {required: true, positive: true, maximum: model.MaxClients,
