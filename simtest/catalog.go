@@ -30,7 +30,7 @@ import (
 // that scenario, if it names a group that has no other, or if no run is left.
 //
 // By default, runs are simulated and judged exactly as by muster simulate. A scenario keeps its own disk, unless
-// -muster.disk is given.
+// -muster.disk is given. Each scenario gets one seed, unless [Seeds] or -muster.seeds asks for more.
 //
 // With -muster.target, the same subtests run on that cluster, one at a time, as with muster live. A scenario with
 // faults then needs -muster.commands and -muster.allow-faults, or it is skipped; that fails a named group too.

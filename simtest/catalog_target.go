@@ -86,7 +86,8 @@ func (on *target) runSuite(t *testing.T, chosen []scenarios.Scenario, out string
 	if on.Spec, err = operated.WithTarget(t.Context(), on.Spec, on.addresses); err != nil {
 		t.Fatal(err)
 	}
-	seeds := chooseSeeds(nil, flag.Lookup("test.run").Value.String()) // a saved seed would not repeat its failure
+	// A saved seed would not repeat its failure.
+	seeds := chooseSeeds(nil, seedCount(t), flag.Lookup("test.run").Value.String())
 	selected := on.Select(chosen, seeds, "-muster.")
 	var runnable []scenarios.Scenario
 	for _, s := range selected.Scenarios {

@@ -62,6 +62,18 @@ func TestTheSuiteSimulatesNamesAndFiles(t *testing.T) {
 	require.Contains(t, output, "--- FAIL: TestSuite ")
 }
 
+func TestATestSetsItsSeeds(t *testing.T) {
+	slow.Test(t, "it runs go test in another module")
+	t.Parallel()
+	run := project(t)
+	for flags, want := range map[string]int{"": 3, "-muster.seeds=2": 2, "-short": 1} {
+		output := run("go test -v -run TestThreeSeeds -muster.out runs " + flags)
+		for _, subtest := range []string{"run", "catalog/calm"} {
+			require.Equal(t, want, strings.Count(output, "--- PASS: TestThreeSeeds/"+subtest+"/seed="), output)
+		}
+	}
+}
+
 // freeAddresses returns loopback addresses at which nodes can listen.
 func freeAddresses(t *testing.T, count int) (addresses []string) {
 	members, err := cluster.Place(nacos.Registry{}.Facts(), count, "")

@@ -4,6 +4,8 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,7 +18,7 @@ import (
 
 var (
 	explainFor = flag.Duration("muster.explain", 0,
-		"the CPU `time` to spend on finding the cause of a failure, such as 2m")
+		"the CPU `time` to spend on finding the cause of a failure, such as 2m; -v prints each result at once")
 	guess = flag.Bool("muster.guess", false, "with -muster.explain: also rank source lines by their coverage")
 )
 
@@ -34,13 +36,11 @@ func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result,
 	}
 	a.next = run.CommandLine("muster", "report", string(folder))
 	asked := simtestcore.Recording{ExplainFor: *explainFor, Guess: *guess || len(packages) > 0, Packages: packages}
-	found, reduced, err := s.causeOf(t, a, failed, asked)
-	if err == nil && reduced.TraceHash != failed.TraceHash {
-		beside := folder + explanation.ReducedSuffix
-		found.Reduced, err = filepath.Base(string(beside)), a.writeFolder(beside, reduced)
+	found, reduced, err := s.causeOf(t, a, failed, asked, folder, t.Output())
+	if err == nil && found.Reduced != "" {
+		err = a.writeFolder(folder+explanation.ReducedSuffix, reduced)
 	}
 	if err == nil {
-		t.Log(strings.TrimSpace(found.String()))
 		err = folder.WriteJSON(explanation.File, found)
 	}
 	if err != nil {
@@ -48,9 +48,21 @@ func (s *session) findCause(t *testing.T, a *attempt, failed simtestcore.Result,
 	}
 }
 
-// causeOf explains a failure; see simtestcore.Explainer.
+// explainOnRequest is like causeOf for muster explain.
+func (s *session) explainOnRequest(
+	t *testing.T, a *attempt, failed simtestcore.Result, request simtestcore.Request,
+) (*explanation.Explanation, simtestcore.Result, error) {
+	out, err := os.Create(simtestcore.ExplanationLog(request.Out))
+	if err != nil {
+		return nil, failed, err
+	}
+	defer out.Close()
+	return s.causeOf(t, a, failed, request.Recording, request.From, out)
+}
+
+// causeOf explains the failure in a folder, and prints the results to out; see simtestcore.Explainer.
 func (s *session) causeOf(
-	t *testing.T, a *attempt, failed simtestcore.Result, asked simtestcore.Recording,
+	t *testing.T, a *attempt, failed simtestcore.Result, asked simtestcore.Recording, folder run.Folder, out io.Writer,
 ) (*explanation.Explanation, simtestcore.Result, error) {
 	ctx := t.Context()
 	if deadline, ok := s.outer.Deadline(); ok {
@@ -65,6 +77,7 @@ func (s *session) causeOf(
 	}
 	explainer := simtestcore.Explainer{
 		Failed: failed, Guess: asked.Guess, Packages: asked.Packages, Test: a.test, Seeds: seeds,
+		Out: out, Reduced: filepath.Base(string(folder)) + explanation.ReducedSuffix,
 		Execute: func(
 			c simtestcore.Case, x *simtestcore.Experiment, what simtestcore.Recording,
 		) (simtestcore.Result, simtestcore.Response) {

@@ -63,7 +63,7 @@ func (s *session) repeat(exchange run.Folder) error {
 		}
 		e.response.TraceHash = trace.FormatHash(r.TraceHash)
 		if request.ExplainFor > 0 && r.Failed() && e.response.TraceHash == request.TraceHash {
-			if e.response.Explanation, r, err = s.causeOf(t, a, r, request.Recording); err != nil {
+			if e.response.Explanation, r, err = s.explainOnRequest(t, a, r, request); err != nil {
 				return
 			}
 		}

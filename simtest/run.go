@@ -24,8 +24,9 @@ var (
 )
 
 // Run calls f once per seed, each in a subtest with a new world. Seeds that failed before come first. Then come
-// -muster.seeds seeds from -muster.seed on; both default to 1, and -short limits the count to 1. If they pass,
-// -muster.for searches further. Up to -parallel seeds run at once, so calls of f must not share state.
+// -muster.seeds seeds from -muster.seed on; both default to 1, and -short limits the count to 1. [Seeds] sets the count
+// in code. If they pass, -muster.for searches further. Up to -parallel seeds run at once, so calls of f must not share
+// state.
 //
 // The first seed with each kind of failure is saved in testdata/simtest, and leaves a run folder for muster report. If
 // f has used [World.Chaos], [World.Clients] or [World.Preempt], Run calls it again with fewer faults and calls, for up

@@ -34,7 +34,7 @@ func (s *session) search() {
 	began, earlier := time.Now(), corpus.Runs
 	ctx, cancel := context.WithDeadline(t.Context(), s.deadline(*searchFor, min(*shrinkFor, time.Minute)+lastRun))
 	defer cancel()
-	failed, err := simtestcore.Search(ctx, corpus, *firstSeed+seedCount(), parallel(), func(
+	failed, err := simtestcore.Search(ctx, corpus, *firstSeed+seedCount(s.outer), parallel(), func(
 		d simtestcore.Draw,
 	) simtestcore.Result {
 		defer takeSlot()()

@@ -57,6 +57,21 @@ type attempt struct {
 // maxSeeds limits -muster.seeds. Package testing keeps every subtest in memory.
 const maxSeeds = 10_000_000
 
+// seedsByTest holds the arguments of Seeds, by the name of the test.
+var seedsByTest sync.Map
+
+// Seeds sets the number of seeds that later calls of [Run] and [Catalog] use, in this test and its subtests. The
+// commands muster shrink and muster explain say how many confirm a fix. The flag -muster.seeds overrides the number,
+// and -short limits it to 1.
+func Seeds(t *testing.T, count int) {
+	t.Helper()
+	if count < 1 || count > maxSeeds {
+		t.Fatalf("simtest.Seeds: the number of seeds must be from 1 to %d, got %d", maxSeeds, count)
+	}
+	seedsByTest.Store(t.Name(), count)
+	t.Cleanup(func() { seedsByTest.Delete(t.Name()) })
+}
+
 // each runs a subtest per seed, up to -parallel at a time, and waits for all.
 func each(t *testing.T, pack string, kinds *failureKinds, simulate func(*testing.T, *attempt)) {
 	t.Helper()
@@ -68,7 +83,7 @@ func each(t *testing.T, pack string, kinds *failureKinds, simulate func(*testing
 		t.Fatal(err)
 	}
 	// The saved seeds finish first, so that no other seed is saved for one of their failures.
-	seeds := chooseSeeds(kept, flag.Lookup("test.run").Value.String())
+	seeds := chooseSeeds(kept, seedCount(t), flag.Lookup("test.run").Value.String())
 	for _, group := range [][]uint64{seeds[:len(kept)], seeds[len(kept):]} {
 		pool.Each(parallel(), group, func(seed uint64) { runSeed(t, pack, seed, kinds, simulate) })
 	}
@@ -113,7 +128,7 @@ var wanted = regexp.MustCompile(`seed=(\d+)`)
 func picksSeeds() bool { return wanted.MatchString(flag.Lookup("test.run").Value.String()) }
 
 // chooseSeeds lists the seeds to be run, in order.
-func chooseSeeds(kept []uint64, pattern string) []uint64 {
+func chooseSeeds(kept []uint64, count uint64, pattern string) []uint64 {
 	var seeds []uint64
 	chosen := map[uint64]bool{}
 	add := func(seed uint64) {
@@ -129,18 +144,26 @@ func chooseSeeds(kept []uint64, pattern string) []uint64 {
 			add(seed)
 		}
 	}
-	for i := range seedCount() {
+	for i := range count {
 		add(*firstSeed + i)
 	}
 	return seeds
 }
 
-// seedCount returns how many seeds run from -muster.seed on.
-func seedCount() uint64 {
-	if testing.Short() {
-		return uint64(min(max(*count, 0), 1))
+// seedCount returns how many seeds a test runs from -muster.seed on.
+func seedCount(t *testing.T) uint64 {
+	seeds, isGiven := max(*count, 0), false
+	flag.Visit(func(f *flag.Flag) { isGiven = isGiven || f.Name == "muster.seeds" })
+	for name, hasMore := t.Name(), !isGiven; hasMore; name, _, hasMore = strings.CutLast(name, "/") {
+		if set, isSet := seedsByTest.Load(name); isSet {
+			seeds = set.(int)
+			break
+		}
 	}
-	return uint64(max(*count, 0))
+	if testing.Short() {
+		seeds = min(seeds, 1)
+	}
+	return uint64(seeds)
 }
 
 // diskFlag precedes the disk's mode in the command that repeats a seed.

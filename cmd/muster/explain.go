@@ -16,28 +16,32 @@ import (
 )
 
 const explainHelp = `Takes a simulated run that violated a property, and looks for the cause with the same build. It
-shrinks the case, unless muster shrink has left RUN_FOLDER-shrunk. It calls a fault a cause only if the failure goes
-away without it. It also finds the moment from which the failure is certain, and says how many clean seeds would confirm
-a fix.
+makes the cheapest experiment first, and prints each result as soon as it is known.
 
-With --as-nacos, and for a missed objective, it first repeats the run without the imitated behaviours, and for an
+It first repeats the run without each of its faults, whatever the budget is. If there are more than four, it removes
+them together. Then it shrinks the case, unless muster shrink has left RUN_FOLDER-shrunk. It calls a remaining fault
+needed only if the failure goes away without it with several seeds. Finally it says how many clean seeds would confirm a
+fix, and finds the moment from which the failure is certain.
+
+With --as-nacos, and for a missed objective, it also repeats the run without the imitated behaviours, and for an
 objective without the settings. It names those that the failure needs, the settings of Nacos that govern them, and the
 release that fixes them. The reduced case must still need them, and keeps all its nodes.
 
 If you know a revision without the failure, name it with --against; for uncommitted edits, that is HEAD. The explanation
-then begins with the first answer that differs from that build's, and with the changed line that ran before it.
+then shows the first answer that differs from that build's, and the changed line that ran before it.
 More seeds then run on both builds. If they do not confirm that the changes cause the failure, it says so.
 
 --guess ranks the source lines and log lines by how well they separate similar passing and failing runs. These are only
 leads. They come from the server's own module, or from --coverpkg, which implies --guess.
 
-The result is printed, and added to the run's report with a diagram of the messages. Its times are those of the reduced
-run, which replaces RUN_FOLDER-reduced.
+The explanation is added to the run's report, with a diagram of the messages. The times below its line "Run" are those
+of the reduced run, which replaces RUN_FOLDER-reduced.
 
 With --jobs, runs start ahead of their turn. That gives the same result sooner, but the runs that prove needless also
 use the budget.
 
-For the run of a Go test, call it in the test's module, or add -muster.explain=2m to go test. Its runs never overlap.
+For the run of a Go test, call it in the test's module, or add -v -muster.explain=2m to go test. Its runs never
+overlap.
 
 Exit codes: 0 the explanation was written, even a weak one; 2 there is nothing to explain, or it was interrupted.`
 
@@ -84,7 +88,7 @@ func newExplainCommand() *cobra.Command {
 	command.Flags().StringVar(&against, "against", "",
 		"a `BASE` on which the run passes: a git revision, a folder or a version")
 	command.Flags().DurationVar(&budget, "budget", 2*time.Minute,
-		"the CPU `time` for runs, without builds; each stage may use a share, and stops if the evidence is clear")
+		"the CPU `time` for runs, without builds; the first test of the faults may exceed it")
 	countFlag(command, &jobs, "jobs", "j", 1, "how many runs to simulate in parallel")
 	command.Flags().BoolVar(&guess, "guess", false,
 		"also rank source lines by their coverage in failing and passing runs")

@@ -26,9 +26,12 @@ when you simulate it.
 
 Preemption is reduced to the one or two delays that matter, each with its source line. That takes about 100 more runs.
 
-To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, with
-other seeds, and on a different program. That is the last commit if the sources have edits, or else muster's own node in
-place of another implementation. If more seeds on both builds do not confirm the blame on edits, it says so.
+To confirm the cause, it also prints the verdicts of control runs: without the last fault, without any --defect, and on
+a different program. That is the last commit if the sources have edits, or else muster's own node in place of another
+implementation. If more seeds on both builds do not confirm the blame on edits, it says so.
+
+It then tries up to 16 new seeds, and says how many must pass to confirm a fix. It prints the command that runs them,
+and the line that sets their number in a Go test.
 
 The result is deterministic, whatever --jobs is. Shrinking takes about 50 runs, most of them short, and a few CPU
 minutes at most; --runs sets another limit, and does not count the control runs. Ctrl-C ends the search and prints the

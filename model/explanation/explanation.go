@@ -19,11 +19,13 @@ const File = "explanation.json"
 // ReducedSuffix ends the name of the reduced run's folder.
 const ReducedSuffix = "-reduced"
 
-// Explanation describes the cause of a failure. Its times are those of the reduced run.
+// Explanation describes the cause of a failure. Unless a field says otherwise, its times are the reduced run's.
 type Explanation struct {
 	// TraceHash identifies the run that was explained.
 	TraceHash string `json:"trace_hash"`
 	Property  string `json:"property"`
+	// Original holds the faults of the original run, with its times. That run was repeated once without each.
+	Original []Fault `json:"original_faults,omitempty"`
 	// Change is nil unless the run passes on a base. Its times are those of the run that it has compared.
 	Change *Change `json:"change,omitempty"`
 	// Cause is zero unless the nodes imitate Nacos, or the failure is a missed objective.
@@ -73,7 +75,7 @@ type Change struct {
 
 // Text introduces the rows of the difference.
 func (c Change) Text() string {
-	subject := "The run"
+	subject := "The original run"
 	if c.Reduced {
 		subject = "The reduced run"
 	}
@@ -81,9 +83,6 @@ func (c Change) Text() string {
 	if len(c.Others) > 0 {
 		text = fmt.Sprintf("%s passes this check on %s, but fails %s there.", subject, c.Against,
 			words.ListOf(c.Others))
-	}
-	if c.Seeds != "" {
-		text += " " + c.Seeds
 	}
 	if c.Kind == "" {
 		return text
@@ -107,7 +106,7 @@ func (s *Share) Add(counts bool) {
 
 func (s Share) String() string { return fmt.Sprintf("%d of %d", s.Count, s.Of) }
 
-// Fault is a fault of the reduced case.
+// Fault is a fault, with the results of the runs without it.
 type Fault struct {
 	Text string `json:"text"`
 	// At is when it began. It is 0 for a fault that is part of the load.

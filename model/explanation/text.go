@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"muster/model/words"
 )
@@ -19,29 +18,57 @@ func (e Explanation) TopLines() []Suspect { return e.Lines[:min(len(e.Lines), To
 // CauseRows returns the sentences on the cause.
 func (e Explanation) CauseRows() []Row { return e.Cause.Rows(e.Property) }
 
-// FaultsText says which faults the failure needs.
-func (e Explanation) FaultsText() string {
-	var needed, untested, sentences []string
-	optional := 0
-	for _, f := range e.Faults {
-		switch {
-		case f.Needed():
-			needed = append(needed, f.Text)
-		case f.Without.Count > 0:
-			optional++
-		default:
-			untested = append(untested, f.Text)
+// OriginalSentences say what becomes of the original run without each of its faults.
+func (e Explanation) OriginalSentences() (sentences []string) {
+	for _, result := range []struct {
+		without Share
+		text    string
+	}{{Share{0, 1}, "passes"}, {Share{1, 1}, "still fails"}, {Share{}, "fails in another way or cannot be judged"}} {
+		if faults := textsOf(e.Original, func(f Fault) bool { return f.Without == result.without }); len(faults) > 0 {
+			sentences = append(sentences,
+				fmt.Sprintf("The original run %s without %s.", result.text, strings.Join(faults, "; or without ")))
 		}
 	}
+	return sentences
+}
+
+func textsOf(faults []Fault, selects func(Fault) bool) (texts []string) {
+	for _, f := range faults {
+		if selects(f) {
+			texts = append(texts, f.Text)
+		}
+	}
+	return texts
+}
+
+// FaultsText says which faults the reduced run needs. It is empty if that adds nothing to OriginalSentences.
+func (e Explanation) FaultsText() string {
 	if len(e.Faults) == 0 {
 		return "None of a node or a link is needed: what the clients do is enough."
 	}
+	needed := textsOf(e.Faults, Fault.Needed)
+	likely := textsOf(e.Faults, func(f Fault) bool { return f.Without == Share{0, 1} })
+	optional := textsOf(e.Faults, func(f Fault) bool { return f.Without.Count > 0 })
+	untested := textsOf(e.Faults, func(f Fault) bool { return f.Without.Of == 0 })
+	isAsBefore := slices.EqualFunc(e.Original, e.Faults, func(a, b Fault) bool {
+		return a.Text == b.Text && a.Without.Of > 0 && a.Without.Count == b.Without.Count
+	})
+	switch {
+	case isAsBefore && len(needed) > 0:
+		return "Runs with other seeds need the same faults."
+	case isAsBefore, len(e.Original) > 0 && len(untested) == len(e.Faults):
+		return ""
+	}
+	var sentences []string
 	if len(needed) > 0 {
 		sentences = append(sentences, "Needed: "+strings.Join(needed, "; ")+".")
 	}
-	if optional > 0 {
+	if len(likely) > 0 {
+		sentences = append(sentences, "Needed in the only run that was judged: "+strings.Join(likely, "; ")+".")
+	}
+	if len(optional) > 0 {
 		sentences = append(sentences,
-			words.Plural(optional, "other fault of the run is", "other faults of the run are")+" not needed.")
+			words.Plural(len(optional), "other fault of the run is", "other faults of the run are")+" not needed.")
 	}
 	if len(untested) > 0 {
 		sentences = append(sentences, "Not tested: "+words.SomeOf(untested)+".")
@@ -117,66 +144,4 @@ func (e Explanation) NodesText() string {
 		return ""
 	}
 	return fmt.Sprintf(", whose cluster shrank from %d nodes to %d", e.Nodes.Of, e.Nodes.Count)
-}
-
-// String returns the explanation for a terminal, without the messages.
-func (e Explanation) String() string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "What experiments show about the violation of %s (%.0f CPU s):\n", e.Property, e.CPU.Seconds())
-	table, last := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0), ""
-	row := func(heading, content string) {
-		if heading == last {
-			heading = ""
-		} else {
-			last = heading
-		}
-		fmt.Fprintf(table, "  %-8s %s\n", heading, words.OneLine(content))
-	}
-	if e.Change != nil {
-		row("Change", e.Change.Text())
-		for _, r := range e.Change.Rows() {
-			row("Change", fmt.Sprintf("%-8s %s", r.Label, r.Text))
-		}
-	}
-	for _, r := range e.CauseRows() {
-		const margin = len("  Settings ")
-		for _, line := range words.Wrapped(words.OneLine(r.Text), words.Width-margin) {
-			row(r.Label, line)
-		}
-	}
-	if e.Reduced != "" {
-		row("Run", "The following times and machines are those of "+e.Reduced+e.NodesText()+".")
-	}
-	for _, line := range e.Blame {
-		row("Blame", line)
-	}
-	row("Faults", e.FaultsText())
-	if len(e.Settings) > 0 {
-		row("Settings", e.SettingsText())
-	}
-	for _, loss := range e.Losses {
-		row("Disk", loss)
-	}
-	row("Moment", e.MomentText())
-	for i, s := range e.TopLines() {
-		row("Guess", fmt.Sprintf("%d. %s\t%s\t%s", i+1, s.Place(), s.Function, s.Counts()))
-	}
-	for _, s := range e.Logs {
-		row("Logs", fmt.Sprintf("%s at %s: %q %s", s.Machine, words.Tenths(s.At), s.Text, s.Counts()))
-	}
-	if len(e.Lines) > 0 {
-		row("Evidence", e.EvidenceText())
-	}
-	for _, note := range e.CountNotes() {
-		row("Evidence", note)
-	}
-	row("Confirm", e.Check.Text())
-	if e.Check.Command != "" {
-		row("Confirm", e.Check.Command)
-	}
-	for _, doubt := range e.Doubts {
-		row("Caution", doubt)
-	}
-	_ = table.Flush() // a strings.Builder does not fail
-	return text.String()
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"muster/internal/runner/coverage"
 	"muster/internal/search/diagnose"
 	"muster/model/explanation"
+	"muster/model/host"
 	"muster/model/run"
 	"muster/sim"
 	"muster/sim/trace"
@@ -27,6 +29,9 @@ type Explainer struct {
 	Packages coverage.Packages
 	// Test is the test's name. Seeds is the command that runs the test with all its seeds.
 	Test, Seeds string
+	// Out receives each result as soon as it is known. Reduced is the name of the reduced run's folder.
+	Out     io.Writer
+	Reduced string
 
 	code diagnose.Code
 	// probed holds the programs with probes, by their hash.
@@ -38,16 +43,40 @@ type Explainer struct {
 // Explain returns the explanation, and the reduced execution that it refers to. budget is in CPU time.
 func (e *Explainer) Explain(ctx context.Context, budget time.Duration) (*explanation.Explanation, Result, error) {
 	e.probed = map[string]sim.Program{}
-	e.observe(e.Failed.Case(), &Experiment{explainer: e}) // adding probes is a build, and so outside the budget
-	result, err := diagnose.Explain(ctx, e, diagnose.Options{Code: &e.code, Budget: budget, Unranked: !e.Guess})
+	// Adding probes is a build, and so outside the budget.
+	_, failed := e.observe(e.Failed.Case(), &Experiment{explainer: e})
+	if failed.Outcome != diagnose.Fails {
+		return nil, Result{}, cmp.Or(e.err, diagnose.ErrNotRepeated)
+	}
+	options := diagnose.Options{Out: e.Out}
+	if e.Guess {
+		options.Code = &e.code
+	}
+	began := host.CPUTime()
+	q, err := diagnose.Begin(ctx, e, string(e.Failed.Signature().Property), e.Failed.Case(), failed, options)
+	if err == nil {
+		err = q.Shrink(budget - (host.CPUTime() - began))
+	}
 	if err != nil {
 		return nil, Result{}, err
 	}
-	reduced, response := e.Execute(result.Case, nil, Recording{CaptureUntil: Never})
-	result.Lead(diagnose.Writes(response.Capture), run.Run{Machines: reduced.Machines}.Nodes())
-	result.TraceHash, result.Property = trace.FormatHash(e.Failed.TraceHash), string(e.Failed.Signature().Property)
-	return &result.Explanation, reduced, nil
+	reduced, response := e.Execute(q.Case, nil, Recording{CaptureUntil: Never})
+	if reduced.TraceHash != e.Failed.TraceHash {
+		q.Reduced = e.Reduced
+	}
+	if err := q.Examine(); err != nil {
+		return nil, Result{}, err
+	}
+	q.Lead(diagnose.Writes(response.Capture), run.Run{Machines: reduced.Machines}.Nodes())
+	q.TraceHash = trace.FormatHash(e.Failed.TraceHash)
+	q.CPU = host.CPUTime() - began
+	q.Printer.End(q.Explanation)
+	return &q.Explanation, reduced, nil
 }
+
+// ExplanationLog returns the file to which a test prints while it explains a run for a command, whose Request has the
+// folder out. go test would hold back the test's own output.
+func ExplanationLog(out run.Folder) string { return string(out) + ".txt" }
 
 // Shrink implements diagnose.Subject.
 func (e *Explainer) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (Case, error) {

@@ -70,14 +70,6 @@ type comparison struct {
 	onBase           runner.Result
 }
 
-// firstLine returns the changed line after which the runs first differ, if that is known.
-func (c comparison) firstLine() (_ difference.Lines, known bool) {
-	if !c.exact || len(c.change.Lines) == 0 {
-		return difference.Lines{}, false
-	}
-	return c.change.Lines[0], true
-}
-
 // compareOriginal repeats the failing run on the base. A nil base compares nothing.
 func (b *base) compareOriginal(ctx context.Context) (comparison, error) {
 	if b == nil {

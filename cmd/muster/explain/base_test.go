@@ -5,20 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"muster/model/difference"
 	"muster/model/explanation"
 )
-
-// A base such as old.wasm has no sources, but its run can still differ exactly.
-func TestAnExactComparisonMayLackLines(t *testing.T) {
-	c := comparison{change: &explanation.Change{}, exact: true}
-	_, known := c.firstLine()
-	assert.False(t, known)
-	c.change.Lines = []difference.Lines{{File: "node.go"}}
-	line, known := c.firstLine()
-	assert.True(t, known)
-	assert.Equal(t, "node.go", line.File)
-}
 
 func TestTheComparisonSaysWhichRunPasses(t *testing.T) {
 	passes := func(change explanation.Change) comparison {
@@ -34,12 +22,12 @@ func TestTheComparisonSaysWhichRunPasses(t *testing.T) {
 		doubts            []string
 	}{
 		{originalFails, reduced, "The reduced run passes on HEAD.", []string{"the original fails", "by chance"}},
-		{original, reducedFails, "The run passes on HEAD.", []string{"by chance", "the reduced fails"}},
+		{original, reducedFails, "The original run passes on HEAD.", []string{"by chance", "the reduced fails"}},
 		{original, reduced, "The reduced run passes on HEAD.", []string{"by chance"}},
 		{originalFails, reducedFails, "", []string{"the original fails"}},
 		{
 			passes(explanation.Change{Others: []string{"kept"}}), comparison{},
-			"The run passes this check on HEAD, but fails kept there.", []string{"by chance"},
+			"The original run passes this check on HEAD, but fails kept there.", []string{"by chance"},
 		},
 	} {
 		got, text := better(c.original, c.reduced), ""

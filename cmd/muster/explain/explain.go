@@ -25,6 +25,7 @@ import (
 	"muster/internal/search/diagnose"
 	"muster/model/explanation"
 	"muster/model/host"
+	"muster/model/progress"
 	"muster/model/run"
 	"muster/model/runfiles"
 	"muster/reports"
@@ -67,71 +68,97 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s, err := r.newSubject(ctx, failure)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	began := host.CPUTime()
+	if err := s.Reproduce(ctx); err != nil {
+		return err
+	}
+	options := diagnose.Options{Code: s.Code, Jobs: r.Jobs, Out: r.Stdout}
+	q, err := diagnose.Begin(ctx, s, string(s.Property), cases.Of(s.Scenario, before.Seed), s.First.Run, options)
+	if err != nil {
+		return err
+	}
+	compareBegan := host.CPUTime()
 	compared, err := base.compareOriginal(ctx)
 	if err != nil {
 		return err
 	}
-	if line, known := compared.firstLine(); known { // the rest may take minutes
-		fmt.Fprintf(r.Stderr, "the run first differs from %s after %s\n", base.name, line)
+	began += host.CPUTime() - compareBegan // it may build programs, so the budget does not count it
+	isChangeKnown := compared.exact
+	if isChangeKnown {
+		q.Printer.Change(compared.change)
 	}
-	cause, spent, err := r.findCause(ctx, failure)
-	if err != nil {
+	if err := r.examine(ctx, q, s, began); err != nil {
 		return err
 	}
-	s, err := r.newSubject(ctx, failure, cause)
-	if err != nil {
+	if compared, err = base.compareReduced(ctx, compared, cases.Scenario(q.Case)); err != nil {
 		return err
 	}
-	began := host.CPUTime() - spent
-	result, err := diagnose.Explain(ctx, s, diagnose.Options{
-		Code: &s.code, Budget: r.Budget - spent, Jobs: r.Jobs, Unranked: !r.Guess,
-		Progress: func(stage string) {
-			fmt.Fprintf(r.Stderr, "%3.0f CPU s: %s …\n", (host.CPUTime() - began).Seconds(), stage)
-		},
-	})
-	if err := errors.Join(err, s.close()); err != nil {
-		return err
-	}
-	if compared, err = base.compareReduced(ctx, compared, cases.Scenario(result.Case)); err != nil {
-		return err
+	if !isChangeKnown {
+		q.Printer.Change(compared.change)
 	}
 	if err := base.confirm(ctx, compared, r.Jobs); err != nil {
 		return err
 	}
-	result.Change, result.Doubts = compared.change, append(compared.doubts, result.Doubts...)
-	job := scenarios.Job{Scenario: cases.Scenario(result.Case), Seed: before.Seed, Folder: r.Reduced}
-	for _, name := range slices.Sorted(maps.Keys(job.Scenario.Cluster.Settings)) {
-		result.Settings = append(result.Settings, name+"="+job.Scenario.Cluster.Settings[name])
+	if q.Change = compared.change; q.Change != nil {
+		q.Printer.Print("Change", q.Change.Seeds)
 	}
+	q.Doubts = append(compared.doubts, q.Doubts...)
+	if err := r.keepReduced(ctx, q, failure); err != nil {
+		return err
+	}
+	q.TraceHash = before.TraceHash
+	q.CPU = host.CPUTime() - began
+	q.Printer.End(q.Explanation)
+	return r.save(ctx, q.Explanation)
+}
+
+type inquiry = diagnose.Inquiry[cases.Setup]
+
+// examine makes the experiments that the budget limits. It counts from the CPU time began.
+func (r Request) examine(ctx context.Context, q *inquiry, s *subject, began time.Duration) error {
+	left := func() time.Duration { return r.Budget - (host.CPUTime() - began) }
+	stop := progress.IfSlow(r.Stderr, "testing the behaviours and settings …")
+	err := s.FindCause(ctx, func() bool { return left() > r.Budget/2 })
+	if stop(); err != nil {
+		return err
+	}
+	q.Cause = s.Cause
+	q.Printer.Cause(q.Explanation)
+	stop = progress.IfSlow(r.Stderr, "shrinking …")
+	err = q.Shrink(left())
+	if stop(); err != nil {
+		return err
+	}
+	cluster := q.Case.Load.Cluster
+	q.Reduced = filepath.Base(string(r.Reduced))
+	q.Nodes = explanation.Share{Count: cluster.Nodes, Of: s.Scenario.Cluster.Nodes}
+	for _, name := range slices.Sorted(maps.Keys(cluster.Settings)) {
+		q.Settings = append(q.Settings, name+"="+cluster.Settings[name])
+	}
+	return q.Examine()
+}
+
+// keepReduced stores the reduced run, and adds its messages and its blame to the explanation.
+func (r Request) keepReduced(ctx context.Context, q *inquiry, failure shrink.Failure) error {
+	job := scenarios.Job{Scenario: cases.Scenario(q.Case), Seed: q.Case.Seed, Folder: r.Reduced}
 	reduced := reported.RunAndSave(ctx, failure.System, job)
 	if reduced.Err != nil {
 		return reduced.Err
 	}
-	around := runs.Moment{Duration: min(result.Shown, reduced.Run.Lasted)}
+	q.Blame = blameIn(r.Reduced, failure.Property)
+	q.Printer.Print("Blame", q.Blame...)
+	around := runs.Moment{Duration: min(q.Shown, reduced.Run.Lasted)}
 	messages, err := trace.Messages(ctx, r.Reduced, around, around.Duration, r.Stderr)
-	if ctx.Err() != nil {
-		return ctx.Err()
-	} else if err != nil {
-		result.Doubts = append(result.Doubts, fmt.Sprintf("There is no diagram of messages: %v.", err))
+	if err != nil {
+		q.Doubts = append(q.Doubts, fmt.Sprintf("There is no diagram of messages: %v.", err))
 	}
-	result.Lead(messages.Messages, reduced.Run.Nodes())
-	result.Cause = cause.Cause
-	result.Blame = blameIn(r.Reduced, failure.Property)
-	result.TraceHash, result.Property = before.TraceHash, string(failure.Property)
-	result.Nodes = explanation.Share{Count: len(reduced.Run.Nodes()), Of: len(before.Nodes())}
-	result.CPU = host.CPUTime() - began
-	return r.save(ctx, result.Explanation)
-}
-
-// findCause tests the nodes' switches and settings in up to half of the budget, and returns the CPU time that it used.
-func (r Request) findCause(ctx context.Context, failure shrink.Failure) (shrink.Cause, time.Duration, error) {
-	began := host.CPUTime()
-	announce := sync.OnceFunc(func() { fmt.Fprintln(r.Stderr, "  0 CPU s: testing the behaviours and settings …") })
-	cause, err := failure.FindCause(ctx, r.Jobs, func(uint64) bool {
-		announce()
-		return host.CPUTime()-began < r.Budget/2
-	})
-	return cause, host.CPUTime() - began, err
+	q.Lead(messages.Messages, reduced.Run.Nodes())
+	return ctx.Err()
 }
 
 // explainTest has go test make the explanation, because only a test's own process can run its cases.
@@ -157,7 +184,14 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	defer os.RemoveAll(scratch)
 	made := filepath.Join(scratch, "run")
 	what := simtestcore.Recording{ExplainFor: r.Budget, Guess: r.Guess, Packages: r.Packages}
+	printed, err := os.Create(simtestcore.ExplanationLog(run.Folder(made)))
+	if err != nil {
+		return err
+	}
+	defer printed.Close()
+	stop := follow(r.Stdout, printed)
 	response, err := replay.ReproduceTest(ctx, r.Folder, before, what, run.Folder(made), r.Stderr)
+	stop()
 	if err != nil {
 		return err
 	}
@@ -170,13 +204,32 @@ func (r Request) explainTest(ctx context.Context, before run.Run) error {
 	if err := reports.WriteRun(ctx, r.Reduced); err != nil {
 		return err
 	}
+	response.Explanation.Reduced = filepath.Base(string(r.Reduced))
 	return r.save(ctx, *response.Explanation)
 }
 
-// save prints and stores an explanation, and adds it to the report.
+// follow copies what another process appends to a file, until stop is called.
+func follow(to io.Writer, file *os.File) (stop func()) {
+	stopped := make(chan struct{})
+	var copying sync.WaitGroup
+	copying.Go(func() {
+		for isLast := false; !isLast; {
+			select {
+			case <-stopped:
+				isLast = true
+			case <-time.After(100 * time.Millisecond):
+			}
+			_, _ = io.Copy(to, file) // the explanation is stored even if it cannot be printed
+		}
+	})
+	return func() {
+		close(stopped)
+		copying.Wait()
+	}
+}
+
+// save stores an explanation, and adds it to the report.
 func (r Request) save(ctx context.Context, e explanation.Explanation) error {
-	e.Reduced = filepath.Base(string(r.Reduced))
-	fmt.Fprint(r.Stdout, e)
 	if err := r.Folder.WriteJSON(explanation.File, e); err != nil {
 		return err
 	}

@@ -1,74 +1,46 @@
 package shrink
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"time"
 
-	"muster/checker/signature"
 	"muster/checker/verdict"
-	"muster/internal/runner"
-	"muster/internal/runner/execution"
-	"muster/internal/runner/simulated"
 	"muster/internal/search/reduce"
 	"muster/model/explanation"
 	"muster/model/run"
 	"muster/scenarios"
-	"muster/sim/trace"
 )
 
-// Cause is what a reduced case must share with a failure, besides its signature.
+// A reduced case must share more with some failures than their signature.
 //
 // A violated guarantee is a bug, so any smaller case with its signature shows one. But a correct cluster misses an
 // objective, and Nacos violates guarantees, for many reasons: a lone node loses its memory at any restart. Such a
 // failure keeps its cluster. What cured it must still cure it, and it must still fail without what it could spare. It
 // must reach beyond the victims of its faults if it did. An objective must be missed on the same path, and its time
 // must stay at least half as long.
-type Cause struct {
-	explanation.Cause
-	failure Failure
-	// first is the run of the failure. It is nil if the signature is enough.
-	first *observation
-}
-
-// observation is what a run shows of a failure's property.
-type observation struct {
-	verdict       verdict.Verdict
-	onlyAtVictims bool
-	// isIdle is set if the run could not pass, because its faults had no effect or met no call.
-	isIdle bool
-	// records is the length of its trace.
-	records uint64
-}
 
 // isOfObjective reports whether the failure is a missed objective.
 func (f Failure) isOfObjective() bool { return f.Scenario.HasObjectives() }
 
-// hasManyCauses reports whether a smaller case could have the failure's signature for another reason; see Cause.
+// hasManyCauses reports whether a smaller case could have the failure's signature for another reason.
 func (f Failure) hasManyCauses() bool { return f.isOfObjective() || f.Scenario.Cluster.AsNacos }
 
-// FindCause repeats the failure without some of its nodes' switches and settings, on up to jobs runs at a time. Before
-// each of these runs, it asks more. runCost is the number of trace records in the failure's own run.
-func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint64) bool) (Cause, error) {
-	c := Cause{failure: f}
-	if !f.hasManyCauses() {
-		return c, nil
+// FindCause sets Cause. It repeats the failure without some of its nodes' switches and settings, and asks more before
+// each of these runs.
+func (r *Runner) FindCause(ctx context.Context, more func() bool) error {
+	if !r.hasManyCauses() {
+		return nil
 	}
-	first, err := f.observe(ctx, f.Scenario, f.Run.Seed)
-	if err != nil || first.verdict.Outcome != verdict.Violated { // the caller finds that it does not reproduce
-		return c, err
-	}
-	c.first = &first
-	cluster := f.Scenario.Cluster
+	cluster := r.Scenario.Cluster
 	factors := reduce.Factors{Switches: slices.Concat(cluster.Defects(), cluster.Imitated())}
-	if f.isOfObjective() { // the bounds of a guarantee follow from the settings
+	if r.isOfObjective() { // the bounds of a guarantee follow from the settings
 		factors.Settings = slices.Sorted(maps.Keys(cluster.Settings))
 	}
-	timers, err := f.timers(first.verdict)
+	timers, err := r.timers(r.First.verdict)
 	if err != nil {
-		return c, err
+		return err
 	}
 	for _, timer := range timers {
 		if timer.Shorter != "" { // otherwise no run can test it
@@ -76,17 +48,15 @@ func (f Failure) FindCause(ctx context.Context, jobs int, more func(runCost uint
 		}
 	}
 	rerun := func(ctx context.Context, s scenarios.Scenario, seed uint64) (reduce.Recurrence, error) {
-		if !more(first.records) {
+		if !more() {
 			return reduce.Unjudged, reduce.ErrBudget
 		}
-		o, err := f.observe(ctx, s, seed)
-		return c.recurrence(o), err
+		o, err := r.fresh(ctx, r.NewStage(), s, seed)
+		return r.recurrence(o), err
 	}
-	if c.Cause, err = reduce.FindCause(ctx, f.Scenario, f.Run.Seed, factors, jobs, rerun); err != nil {
-		return c, err
-	}
-	c.Behaviours = behaviours(c.Needs, cluster)
-	return c, nil
+	r.Cause, err = reduce.FindCause(ctx, r.Scenario, r.Run.Seed, factors, r.Jobs, rerun)
+	r.Cause.Behaviours = behaviours(r.Cause.Needs, cluster)
+	return err
 }
 
 // timers returns those of the failure's run that a violation has outlasted, or that it awaits at the run's end.
@@ -119,32 +89,12 @@ func behaviours(needs []explanation.Need, cluster scenarios.Cluster) (all []expl
 	return all
 }
 
-// observe runs a scenario from its start. The verdict is zero if the run ends earlier than the failure's did.
-func (f Failure) observe(ctx context.Context, s scenarios.Scenario, seed uint64) (o observation, _ error) {
-	stage := f.System.NewStage(simulated.Options{Trace: trace.None})
-	running, err := execution.BeginJob(ctx, stage, scenarios.Job{Scenario: s, Seed: seed, Folder: execution.NoFolder})
-	if err != nil && ctx.Err() == nil && !runner.IsHostError(err) { // the nodes do not start without a setting
-		return o, nil
-	} else if err != nil {
-		return o, err
-	}
-	result, in := runner.Conclude(ctx, running)
-	if end := result.Run.Ending().Kind; end == run.Completed || end == f.Run.Ending().Kind {
-		o.verdict, _ = result.Verdict(f.Property)
-	}
-	o.onlyAtVictims = signature.OnlyAtVictims(o.verdict, in.Plan)
-	exercised, isJudged := result.Verdict(verdict.Exercised)
-	o.isIdle = isJudged && exercised.Outcome != verdict.Holds
-	o.records = result.Run.TraceRecords
-	return o, cmp.Or(ctx.Err(), result.Err)
-}
-
 // recurrence compares a run with that of the failure.
-func (c Cause) recurrence(o observation) reduce.Recurrence {
-	staysAtVictims := o.onlyAtVictims && !c.first.onlyAtVictims
-	isMuchShorter := measuredTime(o.verdict) < measuredTime(c.first.verdict)/2
+func (r *Runner) recurrence(o Observation) reduce.Recurrence {
+	staysAtVictims := o.onlyAtVictims && !r.First.onlyAtVictims
+	isMuchShorter := measuredTime(o.verdict) < measuredTime(r.First.verdict)/2
 	switch {
-	case sameFailure(o.verdict, c.first.verdict) && !staysAtVictims && !isMuchShorter:
+	case sameFailure(o.verdict, r.First.verdict) && !staysAtVictims && !isMuchShorter:
 		return reduce.Recurs
 	case o.verdict.Outcome == verdict.Holds || o.verdict.Known:
 		return reduce.Gone
@@ -171,56 +121,32 @@ func measured(v verdict.Verdict) verdict.Impact {
 	return *v.Objective.Measured
 }
 
-// KeptIn reports whether a scenario has the cause, given that its run has the failure's signature. seed, verdict and
-// injected are those of that run. It also returns the trace records of the control runs that it has made.
-func (c Cause) KeptIn(
-	ctx context.Context, s scenarios.Scenario, seed uint64, verdict verdict.Verdict, injected run.Plan,
-) (isKept bool, records uint64, _ error) {
-	if c.first == nil {
+// HasCause reports whether a scenario has the cause, given that its run o with a seed has the failure's signature. It
+// also returns the trace records of the control runs that it has made.
+func (r *Runner) HasCause(
+	ctx context.Context, s scenarios.Scenario, seed uint64, o Observation,
+) (hasCause bool, records uint64, _ error) {
+	if !r.hasManyCauses() {
 		return true, 0, nil
 	}
-	o := observation{verdict: verdict, onlyAtVictims: signature.OnlyAtVictims(verdict, injected)}
-	return c.keptIn(ctx, s, seed, o)
-}
-
-// KeptBy is like KeptIn for a scenario that has not run yet.
-func (c Cause) KeptBy(ctx context.Context, s scenarios.Scenario) (bool, error) {
-	if c.first == nil {
-		return true, nil
-	}
-	o, err := c.failure.observe(ctx, s, c.failure.Run.Seed)
-	if err != nil {
-		return false, err
-	}
-	isKept, _, err := c.keptIn(ctx, s, c.failure.Run.Seed, o)
-	return isKept, err
-}
-
-func (c Cause) keptIn(
-	ctx context.Context, s scenarios.Scenario, seed uint64, o observation,
-) (isKept bool, records uint64, _ error) {
-	isOnSamePath := measured(o.verdict).Path == measured(c.first.verdict).Path
-	if !c.failure.keepsCluster(s.Cluster) || c.recurrence(o) != reduce.Recurs || !isOnSamePath {
+	isOnSamePath := measured(o.verdict).Path == measured(r.First.verdict).Path
+	if s.Cluster.Nodes != r.Scenario.Cluster.Nodes || r.recurrence(o) != reduce.Recurs || !isOnSamePath {
 		return false, 0, nil
 	}
-	for _, need := range c.Needs {
-		control, err := c.failure.observe(ctx, reduce.WithoutNeed(s, need), seed)
-		records += control.records
-		result := c.recurrence(control)
+	for _, need := range r.Cause.Needs {
+		control, err := r.fresh(ctx, r.NewStage(), reduce.WithoutNeed(s, need), seed)
+		records += control.Records
+		result := r.recurrence(control)
 		hasOtherCause := result == reduce.Changed && need.Changed == 0
-		cannotConfirm := control.isIdle && !c.first.isIdle // the right fix would leave the case undecided
+		cannotConfirm := control.idle != nil && r.First.idle == nil // the right fix would leave the case undecided
 		if err != nil || result == reduce.Recurs || hasOtherCause || cannotConfirm {
 			return false, records, err
 		}
 	}
-	if len(c.Spare.Switches)+len(c.Spare.Settings) == 0 {
+	spare := r.Cause.Spare
+	if len(spare.Switches)+len(spare.Settings) == 0 {
 		return true, records, nil
 	}
-	control, err := c.failure.observe(ctx, reduce.WithoutNeed(s, c.Spare), seed)
-	return err == nil && c.recurrence(control) == reduce.Recurs, records + control.records, err
-}
-
-// keepsCluster reports whether a cluster is large enough for the failure's cause.
-func (f Failure) keepsCluster(c scenarios.Cluster) bool {
-	return !f.hasManyCauses() || c.Nodes == f.Scenario.Cluster.Nodes
+	control, err := r.fresh(ctx, r.NewStage(), reduce.WithoutNeed(s, spare), seed)
+	return err == nil && r.recurrence(control) == reduce.Recurs, records + control.Records, err
 }

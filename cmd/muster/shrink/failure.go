@@ -15,10 +15,8 @@ import (
 	"muster/cmd/muster/replay"
 	"muster/internal/runner"
 	"muster/internal/runner/runs"
-	"muster/internal/runner/system"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
-	"muster/internal/search/cases"
 	"muster/internal/search/reduce"
 	"muster/model/run"
 	"muster/model/words"
@@ -92,37 +90,6 @@ func (f Failure) first(scenario scenarios.Scenario, injected run.Plan) scenarios
 		scenario.Expect = scenarios.Expect{verdict.Running: verdict.Holds} // a file without any gets the defaults
 	}
 	return scenario
-}
-
-// Key is the shrinker's Key.
-func (f Failure) Key(c candidate) string {
-	if c.Load.Bounds != f.Scenario.Bounds && !f.System.Server.Is(system.AnyNode) {
-		return "" // the default bounds are what Nacos promises, not this server
-	}
-	if !f.keepsCluster(c.Load.Cluster) {
-		return ""
-	}
-	return reduce.ScenarioKey(c)
-}
-
-// Trial compares the verdict on a case with the first verdict. recorded holds the delays of the case's run.
-func (f Failure) Trial(c candidate, verdict, first verdict.Verdict, recorded []run.Delay) trial {
-	scenario := cases.Scenario(c)
-	t := trial{Case: cases.Of(scenario, c.Seed), Fails: sameFailure(verdict, first), At: firstShown(verdict)}
-	if !t.Fails || !reduce.Preempts(c) {
-		return t
-	}
-	for _, d := range recorded {
-		if d.Fault > 0 && scenario.Plan[d.Fault-1].Fault.Kind.Has(run.Preempts) {
-			role := scenarios.Clients
-			if index := slices.Index(f.Run.Nodes(), d.Machine); index >= 0 {
-				role = scenarios.Node(index + 1)
-			}
-			d.Machine = string(role)
-			t.Delays = append(t.Delays, d)
-		}
-	}
-	return t
 }
 
 // firstShown returns the time of a verdict's earliest evidence.

@@ -53,9 +53,10 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 			Out: folder + "-shrunk", Property: verdict.Linearizable, Jobs: 2,
 			Stdout: &printed, Stderr: &progress,
 		},
-		failure: Failure{Run: before.Run, System: on, Property: verdict.Linearizable},
+		runner: Runner{Failure: Failure{Run: before.Run, System: on, Property: verdict.Linearizable}, Jobs: 2},
 	}
-	s.failure.Scenario = s.failure.first(scenario, injected)
+	s.runner.Original = scenario
+	s.runner.Scenario = s.runner.first(scenario, injected)
 	require.NoError(t, s.shrink(t.Context()))
 	t.Log(progress.String(), printed.String())
 	require.Contains(t, printed.String(), "Without its last fault, delay at ")

@@ -2,56 +2,51 @@ package shrink
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
+	"iter"
 	"strconv"
 	"strings"
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
+	"muster/internal/runner/simulated"
+	"muster/internal/runner/system/open"
 	"muster/internal/search/control"
+	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
+	"muster/model/explanation"
 	"muster/model/run"
 	"muster/model/words"
 	"muster/reports/brief"
 	"muster/scenarios"
+	"muster/sim/trace"
 )
 
 // proven returns a scenario with its proof. It adds a fault-free ending if the proof needs one, so that the scenario
 // passes once the bug is fixed.
-func (s *reduction) proven(
-	ctx context.Context, smallest scenarios.Scenario, first verdict.Verdict,
-) (scenarios.Scenario, []string, error) {
+func (s *reduction) proven(ctx context.Context, smallest scenarios.Scenario) (scenarios.Scenario, []string, error) {
 	best, err := s.prove(ctx, smallest)
 	for _, longer := range reduce.CalmEndings(smallest) {
 		if err != nil || best.unproven == 0 {
 			break
 		}
 		var next proof
-		if next, err = s.prove(ctx, longer); sameFailure(next.verdict, first) && next.unproven < best.unproven {
+		if next, err = s.prove(ctx, longer); next.fails && next.unproven < best.unproven {
 			smallest, best = longer, next
 		}
 	}
-	if err != nil {
-		return smallest, nil, err
+	if err != nil || best.onLastCommit == nil {
+		return smallest, best.lines, err
 	}
-	if best.onLastCommit != nil {
-		blame, err := s.blameEdits(ctx, smallest, first, *best.onLastCommit)
-		if err != nil {
-			return smallest, nil, err
-		}
-		best.lines = append(best.lines, blame.Describe(control.UncommittedEdits))
-	}
-	seeds, err := s.withOtherSeeds(ctx, smallest)
-	return smallest, append(best.lines, seeds), err
+	blame, err := s.blameEdits(ctx, smallest, *best.onLastCommit)
+	return smallest, append(best.lines, blame.Describe(control.UncommittedEdits)), err
 }
 
 // proof describes the run of a scenario, and the runs in which the property should hold.
 type proof struct {
 	lines []string
-	// verdict is that of the first run. unproven counts the others in which the property does not hold.
-	verdict  verdict.Verdict
+	// fails is set if the first run has the failure. unproven counts the others in which the property does not hold.
+	fails    bool
 	unproven int
 	// onLastCommit is the run without the uncommitted edits, if it suggests that they are the cause.
 	onLastCommit *runner.Result
@@ -59,75 +54,68 @@ type proof struct {
 
 // prove makes the runs of a proof.
 func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (proof, error) {
-	r, err := s.try(ctx, s.main, smallest)
+	r := &s.runner
+	o, err := r.similar(ctx, smallest)
 	if err != nil {
 		return proof{}, err
 	}
-	p := proof{verdict: r.verdict, lines: []string{s.again()}}
-	for _, text := range brief.Of(run.Run{}, []verdict.Verdict{r.verdict}).Texts() {
+	again := r.simulate("THIS_FILE", "--seed", strconv.FormatUint(r.Run.Seed, 10))
+	p := proof{fails: o.Outcome == diagnose.Fails, lines: []string{again}}
+	for _, text := range brief.Of(run.Run{}, []verdict.Verdict{o.verdict}).Texts() {
 		p.lines = append(p.lines, words.OneLine(text))
 	}
 	type variant struct {
 		what     string
-		worker   *worker
+		on       *open.System
 		scenario scenarios.Scenario
 	}
 	var controls []variant
 	if fewer, what := reduce.WithoutLastFault(smallest); what != "" {
-		controls = append(controls, variant{"Without its last fault, " + what, s.main, fewer})
+		controls = append(controls, variant{"Without its last fault, " + what, r.System, fewer})
 	}
 	healthy := smallest
 	healthy.Cluster.Failpoints = nil
 	if defects := smallest.Cluster.Defects(); len(defects) > 0 {
-		controls = append(controls, variant{"Without the defect " + strings.Join(defects, ", "), s.main, healthy})
+		controls = append(controls, variant{"Without the defect " + strings.Join(defects, ", "), r.System, healthy})
 	} else if healthy.Cluster.AsNacos {
 		healthy.Cluster.AsNacos = false
 		healthy.Cluster.NacosRelease = ""
-		controls = append(controls, variant{"Without --as-nacos", s.main, healthy})
+		controls = append(controls, variant{"Without --as-nacos", r.System, healthy})
 	}
 	if s.control != nil {
-		other, err := newWorker(s.control.System, s.failure.Run.Seed)
-		if err != nil {
-			return proof{}, err
-		}
-		defer other.close()
-		controls = append(controls, variant{"With " + s.control.Name, other, s.control.Adapt(ctx, smallest, s.Folder)})
+		adapted := s.control.Adapt(ctx, smallest, s.Folder)
+		controls = append(controls, variant{"With " + s.control.Name, s.control.System, adapted})
 	}
 	for _, c := range controls {
-		r, err := s.try(ctx, c.worker, c.scenario)
+		o, err := r.fresh(ctx, c.on.NewStage(simulated.Options{Trace: trace.None}), c.scenario, r.Run.Seed)
 		if err != nil {
 			return proof{}, err
 		}
-		if flag, err := control.RefusedFlag(ctx, c.worker.on, c.scenario, r.made); err != nil {
+		if flag, err := control.RefusedFlag(ctx, c.on, c.scenario, o.made); err != nil {
 			return proof{}, err
 		} else if flag != "" {
 			p.lines = append(p.lines, c.what+": no result, because the node does not accept the flag "+flag+".")
 			continue
 		}
-		if r.verdict.Outcome != verdict.Holds && !r.verdict.Known {
+		v := o.conclusion()
+		if v.Outcome != verdict.Holds && !v.Known {
 			p.unproven++
-		} else if c.worker != s.main && s.control.IsLastCommit {
-			p.onLastCommit = &runner.Result{Run: r.made, Verdicts: []verdict.Verdict{r.verdict}}
+		} else if c.on != r.System && s.control.IsLastCommit {
+			p.onLastCommit = &runner.Result{Run: o.made, Verdicts: []verdict.Verdict{v}}
 		}
-		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, s.failure.Property, describe(r.verdict)))
+		p.lines = append(p.lines, fmt.Sprintf("%s: %s %s.", c.what, r.Property, describe(v)))
 	}
 	return p, nil
 }
 
 // blameEdits runs further seeds of a scenario with and without the uncommitted edits.
 func (s *reduction) blameEdits(
-	ctx context.Context, smallest scenarios.Scenario, failed verdict.Verdict, onLastCommit runner.Result,
+	ctx context.Context, smallest scenarios.Scenario, onLastCommit runner.Result,
 ) (control.Blame, error) {
-	with := control.Trial{On: s.failure.System, Scenario: smallest, Jobs: s.Jobs}
+	with := control.Trial{On: s.runner.System, Scenario: smallest, Jobs: s.Jobs}
 	without := control.Trial{On: s.control.System, Scenario: s.control.Adapt(ctx, smallest, s.Folder), Jobs: s.Jobs}
-	failure := control.Failure{Property: failed.Property, Known: failed.Known}
-	return control.Confirm(ctx, failure, s.failure.Run.Seed, onLastCommit, with.Run, without.Run)
-}
-
-// again returns the command that repeats the reduced run.
-func (s *reduction) again() string {
-	words := []string{"muster", "simulate", "THIS_FILE", "--seed", strconv.FormatUint(s.failure.Run.Seed, 10)}
-	return run.CommandLine(slices.Concat(words, s.failure.System.Spec.Flags(), s.failure.Scenario.Known.Flags())...)
+	failure := control.Failure{Property: s.runner.Property, Known: s.runner.First.verdict.Known}
+	return control.Confirm(ctx, failure, s.runner.Run.Seed, onLastCommit, with.Run, without.Run)
 }
 
 // describe returns the outcome of a verdict, with the reason if it is undecided.
@@ -144,31 +132,20 @@ func describe(v verdict.Verdict) string {
 	return string(v.Outcome)
 }
 
-// otherSeeds is how many further seeds a reduced scenario is tried with, unless that takes a tenth of budget.
-const otherSeeds = 8
-
-// withOtherSeeds says how much the failure depends on the seed. Any change to a program changes its timing, so one
-// passing seed may not show that the bug is fixed.
-func (s *reduction) withOtherSeeds(ctx context.Context, smallest scenarios.Scenario) (string, error) {
-	tried, failed := 0, 0
-	for records := uint64(0); tried < otherSeeds && records < budget/10; {
-		tried++
-		w, err := newWorker(s.failure.System, s.failure.Run.Seed+uint64(tried))
-		if err != nil {
-			return "", err
-		}
-		r, err := s.try(ctx, w, smallest)
-		if err := errors.Join(err, w.close()); err != nil {
-			return "", err
-		}
-		records += r.made.TraceRecords
-		if r.verdict.Outcome == verdict.Violated && !r.verdict.Known {
-			failed++
+// countSeeds finds out how many seeds would confirm a fix. Any change to a program changes its timing, so one passing
+// seed may not show that the bug is fixed. Each check may use a fifth of budget.
+func (s *reduction) countSeeds(ctx context.Context, smallest scenarios.Scenario) (_ explanation.Check, err error) {
+	runs := func(check diagnose.Check, count int) iter.Seq2[int, diagnose.Run] {
+		return func(yield func(int, diagnose.Run) bool) {
+			for i, records := 0, uint64(0); i < count && records < budget/5 && err == nil; i++ {
+				var r diagnose.Run
+				if r, err = check.Run(ctx, s.runner.Run.Seed+1+uint64(i)); err != nil || !yield(i, r) {
+					return
+				}
+				records += r.Records
+			}
 		}
 	}
-	line := fmt.Sprintf("With other seeds it is violated in %d of %d runs.", failed, tried)
-	if failed < tried {
-		line += " Another build may pass by chance: check a fix with many seeds, or by searching again."
-	}
-	return line, nil
+	check := diagnose.CountSeeds(s.runner.Checks(smallest, s.Out), runs)
+	return check, err
 }

@@ -2,10 +2,12 @@ package shrink
 
 import (
 	"context"
-	"sync/atomic"
+	"slices"
+	"time"
 
-	"muster/checker/verdict"
+	"muster/internal/runner/system"
 	"muster/internal/search/cases"
+	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
 	"muster/model/run"
 	"muster/scenarios"
@@ -19,80 +21,77 @@ const budget = 1_500_000
 const minRuns = 40
 
 type (
-	candidate = cases.Case[cases.Setup]
-	trial     = reduce.Trial[cases.Setup, struct{}]
+	// Case is a scenario as a case.
+	Case = cases.Case[cases.Setup]
+	// Trial is a case with its run.
+	Trial = reduce.Trial[cases.Setup, diagnose.Run]
 )
 
-// findCause sets the cause. Its runs have a budget of their own, which --runs does not change.
-func (s *reduction) findCause(ctx context.Context) (err error) {
-	var spent atomic.Uint64
-	s.cause, err = s.failure.FindCause(ctx, s.Jobs, func(runCost uint64) bool {
-		return spent.Add(min(runCost, budget/minRuns)) <= 2*budget
-	})
-	return err
+// Shrinker returns a shrinker without a budget, whose best case is the failure's own.
+func (r *Runner) Shrinker() *reduce.Shrinker[cases.Setup, diagnose.Run] {
+	return &reduce.Shrinker[cases.Setup, diagnose.Run]{
+		Run: r.Try, Key: r.Key, Jobs: r.Jobs, Best: r.trialOf(r.Scenario, r.First),
+	}
 }
 
-// smallest reduces a scenario that has just failed with a verdict. It returns the best result even with an error.
-func (s *reduction) smallest(
-	ctx context.Context, failing scenarios.Scenario, first verdict.Verdict,
-) (scenarios.Scenario, error) {
-	original, err := s.trialOf(cases.Of(failing, s.failure.Run.Seed), first, first, s.main.scratch)
-	if err != nil {
-		return failing, err
+// Key is the shrinker's Key.
+func (r *Runner) Key(c Case) string {
+	if c.Load.Bounds != r.Scenario.Bounds && !r.System.Server.Is(system.AnyNode) {
+		return "" // the default bounds are what Nacos promises, not this server
 	}
-	idle := make(chan *worker, max(s.Jobs, 1))
-	idle <- s.main
-	for len(idle) < cap(idle) {
-		w, err := newWorker(s.failure.System, s.failure.Run.Seed)
-		if err != nil {
-			return failing, err
+	if r.hasManyCauses() && c.Load.Cluster.Nodes != r.Scenario.Cluster.Nodes {
+		return ""
+	}
+	return reduce.ScenarioKey(c)
+}
+
+// Try runs a case. The trial fails if the run has the failure's signature and its cause.
+func (r *Runner) Try(ctx context.Context, c Case) (Trial, error) {
+	s := cases.Scenario(c)
+	o, err := r.similar(ctx, s)
+	t := r.trialOf(s, o)
+	var ofControls uint64
+	if t.Fails && err == nil {
+		if t.Fails, ofControls, err = r.HasCause(ctx, s, c.Seed, o); !t.Fails {
+			t.Result = diagnose.Run{} // it neither passes nor has this failure
 		}
-		defer w.close()
-		idle <- w
 	}
-	size := sizeOf(failing)
-	s.shrinker = reduce.Shrinker[cases.Setup, struct{}]{
-		Jobs: s.Jobs, Budget: budget, Best: original,
-		Run: func(ctx context.Context, c candidate) (trial, error) {
-			w := <-idle
-			defer func() { idle <- w }()
-			r, err := s.try(ctx, w, cases.Scenario(c))
-			if err != nil {
-				return trial{}, err
-			}
-			t, err := s.trialOf(c, r.verdict, first, w.scratch)
-			var ofControls uint64
-			if t.Fails && err == nil {
-				t.Fails, ofControls, err = s.cause.KeptIn(ctx, cases.Scenario(c), c.Seed, r.verdict, r.injected)
-			}
-			t.Cost = min(r.made.TraceRecords+ofControls, budget/minRuns)
-			if s.Runs > 0 {
-				t.Cost = 1
-			}
-			return t, err
-		},
-		Key: s.failure.Key,
-		Adopted: func(t trial) {
-			if now := sizeOf(cases.Scenario(t.Case)); now != size {
-				size = now
-				s.progress(size)
-			}
-		},
-	}
-	if s.Runs > 0 {
-		s.shrinker.Budget = uint64(s.Runs)
-	} else if reduce.Preempts(original.Case) {
-		s.shrinker.Budget *= 2
-	}
-	err = reduce.Scenario(ctx, &s.shrinker)
-	return cases.Scenario(s.shrinker.Best.Case), err
+	t.Cost = min(o.Records+ofControls, budget/minRuns)
+	return t, err
 }
 
-// trialOf is like Failure.Trial for the run in a folder.
-func (s *reduction) trialOf(c candidate, verdict, first verdict.Verdict, folder run.Folder) (_ trial, err error) {
-	var recorded []run.Delay
-	if sameFailure(verdict, first) && reduce.Preempts(c) {
-		recorded, err = folder.Delays()
+func (r *Runner) trialOf(s scenarios.Scenario, o Observation) Trial {
+	t := Trial{Case: cases.Of(s, r.Run.Seed), At: firstShown(o.verdict), Result: o.Run}
+	t.Fails = o.Outcome == diagnose.Fails
+	if !t.Fails || !reduce.Preempts(t.Case) {
+		return t
 	}
-	return s.failure.Trial(c, verdict, first, recorded), err
+	for _, d := range o.delays {
+		if d.Fault > 0 && s.Plan[d.Fault-1].Fault.Kind.Has(run.Preempts) {
+			role := scenarios.Clients
+			if index := slices.Index(r.Run.Nodes(), d.Machine); index >= 0 {
+				role = scenarios.Node(index + 1)
+			}
+			d.Machine = string(role)
+			t.Delays = append(t.Delays, d)
+		}
+	}
+	return t
+}
+
+// Start returns where shrinking begins: the first eighth, quarter or half of the failure's scenario if that has the
+// cause, or else all of it. It spares the long control runs with which the shrinker would approach that length.
+func (r *Runner) Start(ctx context.Context) (Trial, error) {
+	whole := r.trialOf(r.Scenario, r.First)
+	for share := time.Duration(8); share > 1 && r.hasManyCauses(); share /= 2 {
+		end := (r.Scenario.Lasts / share).Truncate(time.Second)
+		// An objective's evidence is its worst case, which a milder miss may precede.
+		if end <= whole.At && !r.isOfObjective() {
+			continue
+		}
+		if beginning, err := r.Try(ctx, whole.Until(end, time.Second)); beginning.Fails || err != nil {
+			return beginning, err
+		}
+	}
+	return whole, nil
 }

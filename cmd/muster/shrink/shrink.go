@@ -11,13 +11,15 @@ import (
 	"time"
 
 	"muster/checker/exit"
-	"muster/checker/signature"
 	"muster/checker/verdict"
 	"muster/internal/runner/reported"
 	"muster/internal/runner/runs"
 	"muster/internal/search/cases"
 	"muster/internal/search/control"
+	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
+	"muster/model/explanation"
+	"muster/model/host"
 	"muster/model/run"
 	"muster/model/runfiles"
 	"muster/model/words"
@@ -49,7 +51,7 @@ func (r Request) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s := reduction{Request: r, failure: failure}
+	s := reduction{Request: r, runner: Runner{Failure: failure, Jobs: r.Jobs}}
 	if len(failure.Scenario.Cluster.Defects()) == 0 { // otherwise the control is the run without them
 		if s.control, err = control.Open(ctx, failure.System, r.Stderr); err != nil && ctx.Err() == nil {
 			fmt.Fprintf(r.Stderr, "there is no control: %v\n", err)
@@ -61,46 +63,44 @@ func (r Request) Run(ctx context.Context) error {
 // reduction is the search for the smallest scenario that fails as a run did.
 type reduction struct {
 	Request
-	failure Failure
-	cause   Cause
+	runner Runner
 	// control is nil if there is no different program.
-	control *control.Control
-	// main makes the first run and the runs of the proof.
-	main     *worker
-	shrinker reduce.Shrinker[cases.Setup, struct{}]
-	// cpu is the CPU time of all runs so far, in nanoseconds.
-	cpu atomic.Int64
+	control  *control.Control
+	shrinker *reduce.Shrinker[cases.Setup, diagnose.Run]
+	// began is the CPU time of the process before the first run.
+	began time.Duration
 }
 
 // shrink reduces the failure and prints the result.
 func (s *reduction) shrink(ctx context.Context) (err error) {
-	if s.main, err = newWorker(s.failure.System, s.failure.Run.Seed); err != nil {
+	s.began = host.CPUTime()
+	r := &s.runner
+	defer r.Close()
+	if err := r.Reproduce(ctx); err != nil {
 		return err
 	}
-	defer s.main.close()
-	if err := s.findCause(ctx); err != nil {
+	var spent atomic.Uint64 // these runs have a budget of their own, which --runs does not change
+	more := func() bool { return spent.Add(min(r.First.Records, budget/minRuns)) <= 2*budget }
+	if err := r.FindCause(ctx, more); err != nil {
 		return err
 	}
-	start, err := s.cause.Start(ctx)
-	if err != nil {
+	s.shrinker = r.Shrinker()
+	if s.shrinker.Best, err = r.Start(ctx); err != nil {
 		return err
 	}
-	original, err := s.try(ctx, s.main, start)
-	if err != nil {
-		return err
-	}
-	first := original.verdict
-	if first.Outcome != verdict.Violated {
-		return fmt.Errorf("the failure did not reproduce: %s %s (muster replay shows whether the run has changed)",
-			s.failure.Property, describe(first))
-	}
-	smallest, ended := s.smallest(ctx, start, first)
+	ended := s.search(ctx)
 	if ended != nil && !errors.Is(ended, reduce.ErrBudget) && ctx.Err() == nil {
 		return ended
 	}
+	smallest := cases.Scenario(s.shrinker.Best.Case)
+	var check explanation.Check
 	var comments []string
 	if ctx.Err() == nil {
-		smallest, comments, err = s.proven(ctx, smallest, first)
+		smallest, comments, err = s.proven(ctx, smallest)
+	}
+	if err == nil && ctx.Err() == nil {
+		check, err = s.countSeeds(ctx, smallest)
+		comments = append(comments, check.Text())
 	}
 	if ctx.Err() != nil {
 		fmt.Fprint(s.Stdout, smallest.Text())
@@ -109,7 +109,7 @@ func (s *reduction) shrink(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	for _, row := range s.cause.Rows(string(s.failure.Property)) {
+	for _, row := range r.Cause.Rows(string(r.Property)) {
 		comments = append(comments, words.OneLine(row.Text))
 	}
 	if ended != nil {
@@ -123,20 +123,45 @@ func (s *reduction) shrink(ctx context.Context) (err error) {
 	if _, err := fmt.Fprint(s.Stdout, smallest.Text()); err != nil {
 		return err
 	}
-	return s.keep(ctx, smallest)
+	return s.keep(ctx, smallest, check)
 }
 
-// keep leaves the reduced run in Out.
-func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error {
-	job := scenarios.Job{Scenario: scenario, Seed: s.failure.Run.Seed, Folder: s.Out}
-	result := reported.RunAndSave(ctx, s.failure.System, job)
+// search runs the shrinker within the budget, and prints each new size.
+func (s *reduction) search(ctx context.Context) error {
+	size := sizeOf(cases.Scenario(s.shrinker.Best.Case))
+	s.shrinker.Adopted = func(t Trial) {
+		if now := sizeOf(cases.Scenario(t.Case)); now != size {
+			size = now
+			s.progress(size)
+		}
+	}
+	s.shrinker.Budget = budget
+	if s.Runs > 0 {
+		s.shrinker.Budget = uint64(s.Runs)
+		s.shrinker.Run = func(ctx context.Context, c Case) (Trial, error) {
+			t, err := s.runner.Try(ctx, c)
+			t.Cost = 1
+			return t, err
+		}
+	} else if reduce.Preempts(s.shrinker.Best.Case) {
+		s.shrinker.Budget *= 2
+	}
+	return reduce.Scenario(ctx, s.shrinker)
+}
+
+// keep leaves the reduced run in Out, and says what to do next.
+func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario, check explanation.Check) error {
+	job := scenarios.Job{Scenario: scenario, Seed: s.runner.Run.Seed, Folder: s.Out}
+	result := reported.RunAndSave(ctx, s.runner.System, job)
 	if result.Err != nil {
 		return result.Err
 	}
-	if err := s.Out.WriteJSON(parentFile, s.failure.parentOf(result.Run)); err != nil {
+	if err := s.Out.WriteJSON(parentFile, s.runner.parentOf(result.Run)); err != nil {
 		return err
 	}
 	s.progress("the reduced run is in " + string(s.Out))
+	fmt.Fprintf(s.Stderr, "  confirm %s\n", check.Command)
+	fmt.Fprintf(s.Stderr, "  in Go   simtest.Seeds(t, %d) // before simtest.Catalog\n", check.Seeds)
 	fmt.Fprintf(s.Stderr, "  report  %s\n  next    %s\n", s.Out.Path(run.ReportFile),
 		brief.Next(s.Out, result.Run, result.Verdicts))
 	return nil
@@ -144,12 +169,7 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario) error
 
 // progress prints a line of progress.
 func (s *reduction) progress(what string) {
-	fmt.Fprintf(s.Stderr, "run %3d, %3.0f CPU s: %s\n", s.shrinker.Runs, time.Duration(s.cpu.Load()).Seconds(), what)
-}
-
-// sameFailure reports whether two verdicts have the same signature.
-func sameFailure(a, b verdict.Verdict) bool {
-	return a.Known == b.Known && signature.Of(a) == signature.Of(b)
+	fmt.Fprintf(s.Stderr, "run %3d, %3.0f CPU s: %s\n", s.shrinker.Runs, (host.CPUTime() - s.began).Seconds(), what)
 }
 
 // sizeOf describes a scenario's size.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -100,9 +101,10 @@ func TestShrink(t *testing.T) {
 					Out: folder + "-shrunk", Property: c.property, Jobs: 2,
 					Stdout: &printed, Stderr: &progress,
 				},
-				failure: Failure{Run: before.Run, System: on, Property: c.property},
+				runner: Runner{Failure: Failure{Run: before.Run, System: on, Property: c.property}, Jobs: 2},
 			}
-			s.failure.Scenario = s.failure.first(scenario, injected)
+			s.runner.Original = scenario
+			s.runner.Scenario = s.runner.first(scenario, injected)
 			require.NoError(t, s.shrink(t.Context()))
 			t.Log(progress.String(), printed.String())
 			require.Regexp(t, `(?s)^// muster simulate THIS_FILE --seed 1\n.*Violates[\s/]+`+string(c.property),
@@ -110,7 +112,10 @@ func TestShrink(t *testing.T) {
 			require.Contains(t, printed.String(),
 				"Without the defect "+c.defect+": "+string(c.property)+" holds.")
 			require.NotContains(t, printed.String(), "muster's own node", "that would be the same program")
-			require.Regexp(t, `With other seeds it is violated in [1-8] of 8 runs\.`, printed.String())
+			seeds := regexp.MustCompile(`(\d+) clean seeds of the \w+ scenario`).FindStringSubmatch(printed.String())
+			require.NotNil(t, seeds)
+			require.Regexp(t, `muster simulate .* --seeds `+seeds[1]+`\n.*simtest.Seeds\(t, `+seeds[1],
+				progress.String())
 			require.NotContains(t, printed.String(), "still violated")
 			file := filepath.Join(t.TempDir(), "small.json")
 			require.NoError(t, os.WriteFile(file, printed.Bytes(), 0o666))

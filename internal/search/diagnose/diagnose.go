@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"iter"
+	"math"
+	"reflect"
 	"slices"
 	"time"
 
@@ -12,6 +16,7 @@ import (
 	"muster/model/explanation"
 	"muster/model/host"
 	"muster/model/pool"
+	"muster/model/words"
 )
 
 // Subject is a failing scenario or Go test. An error of its methods ends the explanation.
@@ -21,26 +26,22 @@ type Subject[L cases.Load[L]] interface {
 	// Run runs a case with its own seed until a time, and with the given seed from then on.
 	Run(ctx context.Context, c cases.Case[L], at time.Duration, seed uint64) (Run, error)
 	// Controls returns the case without each of the faults that are part of its load.
-	Controls(reduced cases.Case[L]) []Control[L]
+	Controls(c cases.Case[L]) []Control[L]
 	// Checks returns the ways to check a fix, the preferred one first.
 	Checks(reduced cases.Case[L]) []Check
 }
 
-// Options configure Explain.
+// Options configure an Inquiry.
 type Options struct {
-	// Code has the sites of the subject's runs.
+	// Code has the sites of the subject's runs. If it is nil, no lines are ranked.
 	Code *Code
-	// Budget limits the CPU time of the process. A run that has begun is completed.
-	Budget time.Duration
 	// Jobs is how many calls of Subject.Run and Check.Run may overlap; 0 means 1.
 	Jobs int
-	// Unranked omits the ranking of lines, which is only a guess.
-	Unranked bool
-	// Progress, if not nil, is called with the name of each stage.
-	Progress func(string)
+	// Out receives each result as soon as it is known.
+	Out io.Writer
 }
 
-// Result is an explanation without messages, with the case and the run that its times refer to.
+// Result is an explanation, with the case and the run that its times refer to.
 type Result[L cases.Load[L]] struct {
 	explanation.Explanation
 	Case      cases.Case[L]
@@ -50,13 +51,14 @@ type Result[L cases.Load[L]] struct {
 // ErrNotRepeated means that a failing case has passed when it was run again.
 var ErrNotRepeated = errors.New("the failure did not reproduce")
 
-// comparing names the stage that ranks lines.
-const comparing = "comparing runs"
-
-// inquiry is the state of Explain.
-type inquiry[L cases.Load[L]] struct {
+// Inquiry looks for the cause of a failure, with the cheapest experiments first. Call Begin, Shrink and Examine, in
+// that order. The result is deterministic unless a stage uses up its share of the budget.
+type Inquiry[L cases.Load[L]] struct {
 	Result[L]
-	Options
+	// Printer also takes the results of the caller's own experiments.
+	Printer explanation.Printer
+
+	options Options
 	ctx     context.Context
 	subject Subject[L]
 	// runs holds the passing and failing runs, and variations the results of those that were forked.
@@ -76,46 +78,72 @@ type inquiry[L cases.Load[L]] struct {
 	err error
 }
 
-// Explain looks for the cause of a failure. The result is deterministic unless a stage uses up its share of the budget.
-func Explain[L cases.Load[L]](ctx context.Context, subject Subject[L], options Options) (Result[L], error) {
-	q := &inquiry[L]{Options: options, ctx: ctx, subject: subject}
-	began := host.CPUTime()
-	q.budgetEnd = began + q.Budget
-	// A stage may use a share of what is left, so one that overruns cannot starve the next. The rest of the budget is
-	// for the caller's messages and report.
-	for _, stage := range []struct {
-		name    string
-		percent time.Duration
-		run     func()
-	}{
-		{"shrinking", 55, q.shrink},
-		{"testing the faults", 50, q.testFaults},
-		{"finding the moment", 45, q.findMoment},
-		{"trying new seeds", 35, q.countSeeds},
-		{comparing, 50, q.compare},
-	} {
-		if q.Unranked && stage.name == comparing {
-			continue
-		}
-		if q.Progress != nil {
-			q.Progress(stage.name)
-		}
-		now := host.CPUTime()
-		q.stage, q.stageEnd = stage.name, now+(q.budgetEnd-now)/100*stage.percent
-		stage.run()
-		if q.err != nil {
-			return q.Result, q.err
-		}
+// Begin repeats a failing case without each of its faults, and prints the result. That takes only a few runs, so no
+// budget applies. failed is the run of that case.
+func Begin[L cases.Load[L]](
+	ctx context.Context, subject Subject[L], property string, c cases.Case[L], failed Run, options Options,
+) (*Inquiry[L], error) {
+	q := &Inquiry[L]{options: options, ctx: ctx, subject: subject, stageEnd: math.MaxInt64, budgetEnd: math.MaxInt64}
+	q.Property = property
+	q.Case = c
+	q.Reference = failed
+	q.Printer.Out = options.Out
+	fmt.Fprintf(options.Out, "What experiments show about the violation of %s:\n", words.OneLine(property))
+	if q.testOriginal(); q.err == nil {
+		q.Printer.Print("Faults", q.OriginalSentences()...)
+	}
+	return q, q.err
+}
+
+// Shrink reduces the case. budget limits the CPU time of the process from now until Examine ends, but a run that has
+// begun is completed.
+func (q *Inquiry[L]) Shrink(budget time.Duration) error {
+	q.budgetEnd = host.CPUTime() + budget
+	return q.do("shrinking", 55, q.shrink)
+}
+
+// Examine makes the experiments on the reduced case, and prints their results.
+func (q *Inquiry[L]) Examine() error {
+	q.Printer.Reduced(q.Explanation)
+	if q.do("testing the reduced run's faults", 50, q.testFaults) == nil {
+		q.Printer.Print("Faults", q.FaultsText())
+		q.Printer.Print("Disk", q.Losses...)
+	}
+	if q.do("trying new seeds", 30, q.countSeeds) == nil {
+		q.Printer.Print("Confirm", q.Check.Text(), q.Check.Command)
+	}
+	_ = q.do("finding the moment", 60, q.findMoment) // the error stays in q.err
+	isRanked := q.options.Code != nil
+	if isRanked { // its runs refine the moment
+		_ = q.do("comparing runs", 50, q.compare)
+	}
+	if q.err != nil {
+		return q.err
 	}
 	if len(q.cutShort) > 0 && tooFew(q.Runs) {
 		q.Lines, q.Logs = nil, nil
 	}
-	q.Doubts, q.CPU = doubts(q.Explanation, q.cutShort, q.Unranked), host.CPUTime()-began
-	return q.Result, ctx.Err()
+	q.Printer.Print("Moment", q.MomentText())
+	q.Printer.Guesses(q.Explanation)
+	q.Doubts = doubts(q.Explanation, q.cutShort, !isRanked)
+	return nil
+}
+
+// do runs a stage, unless an earlier one has failed. It may use a share of what is left of the budget, so one that
+// overruns cannot starve the next. What the last stage leaves is for the caller's messages and report.
+func (q *Inquiry[L]) do(stage string, percent time.Duration, run func()) error {
+	if q.err == nil {
+		now := host.CPUTime()
+		q.stage = stage
+		q.stageEnd = now + (q.budgetEnd-now)/100*percent
+		run()
+	}
+	q.err = cmp.Or(q.err, q.ctx.Err())
+	return q.err
 }
 
 // more reports whether the stage may make another run.
-func (q *inquiry[L]) more() bool {
+func (q *Inquiry[L]) more() bool {
 	if q.err == nil {
 		q.err = q.ctx.Err()
 	}
@@ -130,7 +158,7 @@ func (q *inquiry[L]) more() bool {
 }
 
 // add keeps a run for the comparison.
-func (q *inquiry[L]) add(r Run) {
+func (q *Inquiry[L]) add(r Run) {
 	if r.Outcome != Unusable {
 		q.runs = append(q.runs, r)
 		q.Runs.Add(r.Outcome == Fails)
@@ -141,7 +169,7 @@ func (q *inquiry[L]) add(r Run) {
 type experiment func(context.Context) (Run, error)
 
 // resembling returns the experiment that runs a case with its own seed until a time, and then with another.
-func (q *inquiry[L]) resembling(c cases.Case[L], at time.Duration, seed uint64) experiment {
+func (q *Inquiry[L]) resembling(c cases.Case[L], at time.Duration, seed uint64) experiment {
 	return func(ctx context.Context) (Run, error) {
 		r, err := q.subject.Run(ctx, c, at, seed)
 		r.Aligned = true
@@ -151,7 +179,7 @@ func (q *inquiry[L]) resembling(c cases.Case[L], at time.Duration, seed uint64) 
 
 // each makes up to count experiments while the budget lasts, keeps their runs, and yields those in order. A run that
 // was started ahead of its turn is dropped if the loop ends before it.
-func (q *inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int, Run] {
+func (q *Inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int, Run] {
 	type result struct {
 		Run
 		err error
@@ -166,7 +194,7 @@ func (q *inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int,
 	}
 	return func(yield func(int, Run) bool) {
 		i := 0
-		for r := range pool.Ordered(q.ctx, q.Jobs, 1, experiments, do) {
+		for r := range pool.Ordered(q.ctx, q.options.Jobs, 1, experiments, do) {
 			if q.err = cmp.Or(q.err, r.err); q.err != nil {
 				return
 			}
@@ -180,7 +208,7 @@ func (q *inquiry[L]) each(count int, next func(i int) experiment) iter.Seq2[int,
 }
 
 // eachSeed is like each, and gives each experiment a seed that no run which was kept has had.
-func (q *inquiry[L]) eachSeed(count int, next func(i int, seed uint64) experiment) iter.Seq2[int, Run] {
+func (q *Inquiry[L]) eachSeed(count int, next func(i int, seed uint64) experiment) iter.Seq2[int, Run] {
 	return func(yield func(int, Run) bool) {
 		first := q.Case.Seed + q.seeds + 1
 		for i, r := range q.each(count, func(i int) experiment { return next(i, first+uint64(i)) }) {
@@ -192,26 +220,27 @@ func (q *inquiry[L]) eachSeed(count int, next func(i int, seed uint64) experimen
 	}
 }
 
-func (q *inquiry[L]) shrink() {
+func (q *Inquiry[L]) shrink() {
+	original := q.Case
 	q.Case, q.err = q.subject.Shrink(q.ctx, func(r Run) bool {
 		q.add(r)
 		return q.more()
 	})
-	if q.err != nil {
-		return
+	if q.err == nil && !reflect.DeepEqual(q.Case, original) {
+		began := host.CPUTime()
+		q.Reference, q.err = q.subject.Run(q.ctx, q.Case, 0, q.Case.Seed)
+		q.runCost = host.CPUTime() - began
 	}
-	began := host.CPUTime()
-	q.Reference, q.err = q.resembling(q.Case, 0, q.Case.Seed)(q.ctx)
-	q.add(q.Reference)
 	if q.err == nil && q.Reference.Outcome != Fails {
 		q.err = ErrNotRepeated
 	}
-	q.runCost = host.CPUTime() - began
+	q.Reference.Aligned = true
+	q.add(q.Reference)
 	q.Shown, q.Symptom = q.Reference.Symptom.T, q.Reference.Symptom.Text
 }
 
 // compare ranks the lines. It adds rounds of variations from before the moment, until the first lines stay the same.
-func (q *inquiry[L]) compare() {
+func (q *Inquiry[L]) compare() {
 	const maxRounds, stableRounds = 6, 2
 	q.Lines, q.Logs = q.comparison().rank()
 	for round, stable := 0, 0; round < maxRounds && stable < stableRounds && q.more(); round++ {
@@ -232,6 +261,6 @@ func (q *inquiry[L]) compare() {
 	}
 }
 
-func (q *inquiry[L]) comparison() comparison {
-	return comparison{q.Code, q.runs, q.Reference, q.Moment}
+func (q *Inquiry[L]) comparison() comparison {
+	return comparison{q.options.Code, q.runs, q.Reference, q.Moment}
 }

@@ -1,8 +1,11 @@
 package diagnose
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,19 +80,55 @@ func (timeout) Controls(scenarioCase) []Control[cases.Setup] { return nil }
 
 func (s timeout) Checks(reduced scenarioCase) []Check {
 	check := func(name string, c scenarioCase) Check {
-		return Check{Case: name, Run: func(ctx context.Context, seed uint64) (Run, error) {
+		return Check{Case: name, Command: strconv.Itoa, Run: func(ctx context.Context, seed uint64) (Run, error) {
 			return s.Run(ctx, c, 0, seed)
 		}}
 	}
 	return []Check{check("calm", caseOf()), check("cut", reduced)}
 }
 
-func (s timeout) explain(ctx context.Context, budget time.Duration) (Result[cases.Setup], error) {
-	return Explain(ctx, s, Options{Code: s.code(), Budget: budget})
+// explain returns the result and what was printed.
+func (s timeout) explain(ctx context.Context, budget time.Duration, jobs int) (Result[cases.Setup], string, error) {
+	var out strings.Builder
+	original := caseOf(scenarios.At(second, scenarios.Pause("node:2")),
+		scenarios.At(3*second, scenarios.Isolate("node:1")), scenarios.At(9*second, scenarios.Heal()))
+	failed, _ := s.Run(ctx, original, 0, original.Seed)
+	q, err := Begin(ctx, s, "kept", original, failed, Options{Code: s.code(), Jobs: jobs, Out: &out})
+	if err == nil {
+		err = cmp.Or(q.Shrink(budget), q.Examine())
+	}
+	q.Printer.End(q.Explanation)
+	return q.Result, out.String(), err
+}
+
+// guesses returns the rows that an explanation has on its reduced run and its lines.
+func guesses(e explanation.Explanation) string {
+	var out strings.Builder
+	p := explanation.Printer{Out: &out}
+	p.Reduced(e)
+	p.Guesses(e)
+	return out.String()
+}
+
+func TestTheFaultsAreTestedAndPrintedBeforeShrinking(t *testing.T) {
+	begin := func(plan ...scenarios.Step) string {
+		var out strings.Builder
+		_, err := Begin(t.Context(), timeout{}, "kept", caseOf(plan...), Run{Outcome: Fails}, Options{Out: &out})
+		require.NoError(t, err)
+		return out.String()
+	}
+	plan := []scenarios.Step{
+		scenarios.At(3*second, scenarios.Isolate("node:1")), scenarios.At(8*second, scenarios.Heal()),
+	}
+	require.Contains(t, begin(plan...), "  Faults   The original run passes without isolate node:1 at 3.0")
+	for range maxFirstControls {
+		plan = append(plan, scenarios.At(9*second, scenarios.Pause("node:2")))
+	}
+	require.Contains(t, begin(plan...), "passes without all its 5 faults of nodes and links.\n")
 }
 
 func TestExplain(t *testing.T) {
-	r, err := timeout{}.explain(t.Context(), time.Hour)
+	r, printed, err := timeout{}.explain(t.Context(), time.Hour, 1)
 	require.NoError(t, err)
 	require.Len(t, r.Faults, 2)
 	require.False(t, r.Faults[0].Needed(), "the pause")
@@ -110,8 +149,10 @@ func TestExplain(t *testing.T) {
 	require.Empty(t, r.Doubts)
 	require.Equal(t, explanation.Narrow, r.Grade())
 	r.Lines = append(r.Lines, r.Lines[0])
-	require.Contains(t, r.String(), "Broad: failing and passing runs differ clearly at #1, and at 1 more line")
-	require.Regexp(t, `Disk +At 3.0 s on n1, /log vanished.\n +Moment`, r.String())
+	require.Contains(t, guesses(r.Explanation),
+		"Broad: failing and passing runs differ clearly at #1, and at 1 more line")
+	require.Regexp(t, `Disk +At 3.0 s on n1, /log vanished.\n +Confirm`, printed)
+	require.Contains(t, printed, "Runs with other seeds need the same faults.")
 }
 
 func TestTimingIsDoubtedOnlyIfNoOtherRunFails(t *testing.T) {
@@ -124,34 +165,34 @@ func TestTimingIsDoubtedOnlyIfNoOtherRunFails(t *testing.T) {
 func TestJobsChangeNothing(t *testing.T) {
 	var results []Result[cases.Setup]
 	for _, jobs := range []int{1, 5} {
-		s := timeout{flaky: true}
-		r, err := Explain(t.Context(), s, Options{Code: s.code(), Budget: time.Hour, Jobs: jobs})
+		r, _, err := timeout{flaky: true}.explain(t.Context(), time.Hour, jobs)
 		require.NoError(t, err)
-		r.CPU = 0
 		results = append(results, r)
 	}
 	require.Equal(t, results[0], results[1])
 }
 
 func TestWeakEvidence(t *testing.T) {
-	r, err := timeout{always: true}.explain(t.Context(), time.Hour)
+	r, printed, err := timeout{always: true}.explain(t.Context(), time.Hour, 1)
 	require.NoError(t, err)
 	require.Zero(t, r.Moment.Certain)
-	require.Contains(t, r.String(), "0 passing runs are too few")
-	require.NotContains(t, r.String(), "0 of 0")
+	require.Contains(t, printed, "0 passing runs are too few")
+	require.NotContains(t, printed, "0 of 0")
 	require.Equal(t, explanation.Indirect, r.Grade())
 
-	r, err = timeout{}.explain(t.Context(), time.Nanosecond)
+	r, printed, err = timeout{}.explain(t.Context(), time.Nanosecond, 1)
 	require.NoError(t, err)
-	require.Equal(t, 1, r.Runs.Of)
+	require.Equal(t, 3, r.Runs.Of, "one without each fault, and the reduced run")
 	require.Empty(t, r.Lines)
-	require.Regexp(t, "(?s)Not tested: [^\\n]+ and .*Not found.*Unknown.*The budget ran out", r.String())
+	require.Regexp(t, "(?s)passes without isolate.*still fails without pause.*Unknown.*Not found.*The budget ran out",
+		printed)
+	require.NotContains(t, printed, "Not tested")
 
-	_, err = timeout{never: true}.explain(t.Context(), time.Hour)
+	_, _, err = timeout{never: true}.explain(t.Context(), time.Hour, 1)
 	require.ErrorIs(t, err, ErrNotRepeated)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err = timeout{}.explain(ctx, time.Hour)
+	_, _, err = timeout{}.explain(ctx, time.Hour, 1)
 	require.ErrorIs(t, err, context.Canceled)
 }
 
@@ -192,10 +233,10 @@ func TestTextAccountsForRunsAndNodes(t *testing.T) {
 	line := explanation.Suspect{Failing: some, Passing: some, Period: "from 1 s", LeftOut: "short runs"}
 	e := explanation.Explanation{Reduced: "r", Nodes: some, Lines: []explanation.Suspect{line, line}}
 	e.Runs.Of = 7
-	require.Regexp(t, `(?s)from 3 nodes to 1.*Counts "from 1 s" leave out short runs`, e.String())
+	require.Regexp(t, `(?s)from 3 nodes to 1.*Counts "from 1 s" leave out short runs`, guesses(e))
 	require.Len(t, e.CountNotes(), 1)
 	e.Runs.Of, e.Nodes.Count = 6, 3
-	require.NotRegexp(t, "shrank|leave out", e.String())
+	require.NotRegexp(t, "shrank|leave out", guesses(e))
 }
 
 func TestCleanSeeds(t *testing.T) {

@@ -1,6 +1,6 @@
 // Package diagnose finds the likely cause of a failure, by comparing failing and passing runs of one build.
 //
-//	diagnose.go  the stages, and their shares of the budget
+//	diagnose.go  the stages, their order and their shares of the budget
 //	run.go       what is kept of a run
 //	code.go      turns a run's probes and log lines into steps
 //	vary.go      the small changes of a case

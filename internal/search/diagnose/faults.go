@@ -1,6 +1,8 @@
 package diagnose
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -22,12 +24,43 @@ type Control[L cases.Load[L]] struct {
 	losses string
 }
 
+// maxFirstControls limits the runs that are made whatever the budget is.
+const maxFirstControls = 4
+
+// testOriginal runs the original case without each of its faults, with its own seed. If there are many, it removes
+// them together, and leaves it to shrinking to tell them apart.
+func (q *Inquiry[L]) testOriginal() {
+	controls, _ := withoutEachFault(q.Case, q.Reference.Faults)
+	ofLoad := q.subject.Controls(q.Case)
+	if len(controls) > 1 && len(controls)+len(ofLoad) > maxFirstControls {
+		calm := Control[L]{Case: q.Case.Clone()}
+		calm.Text = fmt.Sprintf("all its %d faults of nodes and links", len(controls))
+		for i := range calm.Case.Phases {
+			calm.Case.Phases[i].Faults = nil
+		}
+		controls = []Control[L]{calm}
+	}
+	controls = append(controls, ofLoad...)
+	control := func(i int) experiment {
+		return func(ctx context.Context) (Run, error) {
+			return q.subject.Run(ctx, controls[i].Case, controls[i].At, q.Case.Seed)
+		}
+	}
+	for i, r := range q.each(min(len(controls), maxFirstControls), control) {
+		f := explanation.Fault{Text: controls[i].Text, At: controls[i].At}
+		if r.Outcome != Unusable {
+			f.Without.Add(r.Outcome == Fails)
+		}
+		q.Original = append(q.Original, f)
+	}
+}
+
 // controlSeeds is the number of runs without each fault. With one, a fault would count as needed if it only happens to
 // give the seed the right timing.
 const controlSeeds = 3
 
 // testFaults runs the reduced case without each of its faults.
-func (q *inquiry[L]) testFaults() {
+func (q *Inquiry[L]) testFaults() {
 	controls, others := withoutEachFault(q.Case, q.Reference.Faults)
 	controls = append(controls, q.subject.Controls(q.Case)...)
 	for _, c := range controls {

@@ -16,7 +16,7 @@ const (
 
 // findMoment bisects the time before the failure. A time counts as certain if a variation with each change fails. That
 // may be chance, so the final time gets a second set, and the search resumes if one of those passes.
-func (q *inquiry[L]) findMoment() {
+func (q *Inquiry[L]) findMoment() {
 	for at, confirming, probes := time.Duration(0), false, 0; probes < maxProbes && q.more(); probes++ {
 		usable := len(q.variations)
 		passed := q.vary(true, at)

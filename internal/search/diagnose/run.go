@@ -28,6 +28,8 @@ const (
 type Run struct {
 	Outcome Outcome
 	Lasted  time.Duration
+	// Records is the length of its trace, which measures its cost.
+	Records uint64
 	Faults  []run.Injection
 	// Steps come from Code.Steps.
 	Steps []Step
@@ -49,7 +51,7 @@ type Call struct {
 
 // NewRun returns a run without its steps. failure is the verdict, if the outcome is Fails.
 func NewRun(in checker.Input, outcome Outcome, failure verdict.Verdict) Run {
-	r := Run{Outcome: outcome, Lasted: in.Run.Lasted, Faults: in.Plan.Injections}
+	r := Run{Outcome: outcome, Lasted: in.Run.Lasted, Records: in.Run.TraceRecords, Faults: in.Plan.Injections}
 	if outcome != Fails {
 		return r
 	}

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"context"
+	"iter"
 
 	"muster/model/explanation"
 )
@@ -11,36 +12,42 @@ type Check struct {
 	// Case names what is run.
 	Case string
 	Run  func(ctx context.Context, seed uint64) (Run, error)
-	// Command, if not nil, returns the command line for a number of seeds.
+	// Command returns the command line for a number of seeds, or "".
 	Command func(seeds int) string
 }
 
-// countSeeds measures how often new seeds fail. It takes the first check that fails often enough, or else the best.
-func (q *inquiry[L]) countSeeds() {
-	const maxSeeds, enoughFailures = 16, 4
-	for _, check := range q.subject.Checks(q.Case) {
-		var failed explanation.Share
-		seeded := func(_ int, seed uint64) experiment {
+func (q *Inquiry[L]) countSeeds() {
+	q.Check = CountSeeds(q.subject.Checks(q.Case), func(check Check, count int) iter.Seq2[int, Run] {
+		return q.eachSeed(count, func(_ int, seed uint64) experiment {
 			return func(ctx context.Context) (Run, error) { return check.Run(ctx, seed) }
-		}
-		for _, r := range q.eachSeed(maxSeeds, seeded) {
+		})
+	})
+}
+
+// CountSeeds measures how often new seeds fail, and returns how many must pass to confirm a fix. It takes the first
+// check that fails often enough, or else the best. runs makes up to count runs of a check, each with a new seed.
+func CountSeeds(checks []Check, runs func(check Check, count int) iter.Seq2[int, Run]) (best explanation.Check) {
+	const maxSeeds, enoughFailures = 16, 4
+	for _, check := range checks {
+		var failed explanation.Share
+		for _, r := range runs(check, maxSeeds) {
 			failed.Add(r.Outcome == Fails)
 			if failed.Count >= enoughFailures {
 				break
 			}
 		}
 		seeds := cleanSeeds(failed)
-		better := failed.Count > 0 && (q.Check.Failed.Count == 0 || seeds < q.Check.Seeds)
-		if better || q.Check.Seeds == 0 && failed.Of > 0 {
-			q.Check = explanation.Check{Case: check.Case, Failed: failed, Seeds: seeds}
-			if check.Command != nil {
-				q.Check.Command = check.Command(seeds)
-			}
+		needsFewer := best.Failed.Count == 0 || seeds < best.Seeds
+		isBetter := failed.Count > 0 && needsFewer
+		isFirst := best.Seeds == 0 && failed.Of > 0
+		if isBetter || isFirst {
+			best = explanation.Check{Case: check.Case, Failed: failed, Seeds: seeds, Command: check.Command(seeds)}
 		}
 		if failed.Count >= enoughFailures/2 {
-			return
+			break
 		}
 	}
+	return best
 }
 
 // cleanSeeds returns the number of seeds that a build with the bug passes in a row with a chance of at most 1 %. The

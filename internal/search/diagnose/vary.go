@@ -26,7 +26,7 @@ type variation struct {
 
 // vary runs a variation of the reduced case for each time and each change, and reports whether one passed. With
 // untilPass, it stops there.
-func (q *inquiry[L]) vary(untilPass bool, times ...time.Duration) (passed bool) {
+func (q *Inquiry[L]) vary(untilPass bool, times ...time.Duration) (passed bool) {
 	varied := func(i int, seed uint64) experiment {
 		c, at := q.Case, times[i/kindsOfChange]
 		switch i % kindsOfChange {

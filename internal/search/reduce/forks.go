@@ -3,13 +3,11 @@ package reduce
 import (
 	"context"
 	"errors"
-	"os"
 	"reflect"
 	"slices"
 	"time"
 
 	"muster/internal/runner/execution"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -34,18 +32,9 @@ type trunk struct {
 	scenario scenarios.Scenario
 }
 
-// Drive is like execution.Drive.
-func (f *Forks) Drive(ctx context.Context, s scenarios.Scenario, folder run.Folder) (run.Run, error) {
-	running, err := f.Begin(ctx, s, folder)
-	if err != nil {
-		return run.Run{}, err
-	}
-	return running.Finish(ctx)
-}
-
-// Begin is like execution.Begin, but the run may have advanced. Either all runs have execution.NoFolder, or none.
-func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Folder) (*execution.Execution, error) {
-	running, err := f.resume(ctx, s, s.Lasts, folder)
+// Begin is like execution.Begin, but the run has no folder, and may have advanced.
+func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario) (*execution.Execution, error) {
+	running, err := f.resume(ctx, s, s.Lasts)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +50,7 @@ func (f *Forks) Begin(ctx context.Context, s scenarios.Scenario, folder run.Fold
 func (f *Forks) Branch(
 	ctx context.Context, s scenarios.Scenario, at time.Duration, seed uint64,
 ) (*execution.Execution, error) {
-	running, err := f.resume(ctx, s, at, execution.NoFolder)
+	running, err := f.resume(ctx, s, at)
 	if err != nil {
 		return nil, err
 	}
@@ -82,16 +71,14 @@ func (f *Forks) advance(ctx context.Context, running *execution.Execution, s sce
 }
 
 // resume forks the latest trunk that a scenario shares up to a time, or else starts a new run.
-func (f *Forks) resume(
-	ctx context.Context, s scenarios.Scenario, until time.Duration, folder run.Folder,
-) (*execution.Execution, error) {
+func (f *Forks) resume(ctx context.Context, s scenarios.Scenario, until time.Duration) (*execution.Execution, error) {
 	var latest *execution.Execution
 	for _, t := range f.trunks {
 		if t.Now() <= min(until, divergence(t.scenario, s)) && (latest == nil || t.Now() > latest.Now()) {
 			latest = t.Execution
 		}
 	}
-	job := scenarios.Job{Scenario: s, Seed: f.Seed, Folder: folder}
+	job := scenarios.Job{Scenario: s, Seed: f.Seed, Folder: execution.NoFolder}
 	if latest != nil {
 		return latest.ForkJob(job)
 	}
@@ -100,39 +87,24 @@ func (f *Forks) resume(
 
 // keep adds a copy of a run to the trunks, in place of the oldest if there are too many.
 func (f *Forks) keep(running *execution.Execution, s scenarios.Scenario) error {
-	folder := execution.NoFolder
-	if running.Folder() != folder {
-		path, err := os.MkdirTemp("", "muster-shrink-")
-		if err != nil {
-			return err
-		}
-		folder = run.Folder(path)
-	}
-	paused, err := running.Fork(running.Resolved, folder)
+	paused, err := running.Fork(running.Resolved, execution.NoFolder)
 	if err != nil {
-		return errors.Join(err, remove(folder))
+		return err
 	}
 	f.trunks = append(f.trunks, trunk{paused, s})
 	return f.release(max(0, len(f.trunks)-maxTrunks))
 }
 
-// Close releases the paused runs and removes their files.
+// Close releases the paused runs.
 func (f *Forks) Close() error { return f.release(len(f.trunks)) }
 
 // release ends the oldest trunks.
 func (f *Forks) release(count int) (err error) {
 	for _, t := range f.trunks[:count] {
-		err = errors.Join(err, t.Abandon(), t.Stage().Close(), remove(t.Folder()))
+		err = errors.Join(err, t.Abandon(), t.Stage().Close())
 	}
 	f.trunks = slices.Delete(f.trunks, 0, count)
 	return err
-}
-
-func remove(folder run.Folder) error {
-	if folder == execution.NoFolder {
-		return nil
-	}
-	return os.RemoveAll(string(folder))
 }
 
 // divergence returns the time until which the runs of two scenarios are identical.

@@ -1,7 +1,6 @@
-package reduce_test
+package reduce
 
 import (
-	"os"
 	"testing"
 	"time"
 
@@ -10,7 +9,6 @@ import (
 	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
-	"muster/internal/search/reduce"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -25,11 +23,16 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	require.NoError(t, err)
 	const second = time.Second
 	s.Load.WarmUp, s.Load.Stop, s.Load.OperationsPerSecond = 2*second, 0, 10
-	folder, scratch := run.Folder(t.TempDir()), t.TempDir()
-	t.Setenv("TMPDIR", scratch)
-	forks := reduce.Forks{Seed: 7, NewStage: func() execution.Stage {
+	forks := Forks{Seed: 7, NewStage: func() execution.Stage {
 		return simulated.New(programs, simulated.Options{Trace: trace.None})
 	}}
+	drive := func() run.Run {
+		running, err := forks.Begin(t.Context(), s)
+		require.NoError(t, err)
+		made, err := running.Finish(t.Context())
+		require.NoError(t, err)
+		return made
+	}
 	at, leader := scenarios.At, scenarios.Leader
 	torn := at(3*second, scenarios.TornCrash(leader))
 	for _, c := range []struct {
@@ -49,25 +52,19 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	} {
 		s.Plan, s.Lasts, s.Cluster.Nodes = c.plan, c.lasts, c.nodes
 		stage := forks.NewStage()
-		want, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), folder)
+		want, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), execution.NoFolder)
 		require.NoError(t, err, c.name)
 		require.NoError(t, stage.Close())
-		got, err := forks.Drive(t.Context(), s, folder)
-		require.NoError(t, err, c.name)
+		got := drive()
 		require.Equal(t, want.TraceHash, got.TraceHash, c.name)
-		require.Equal(t, want.Checksums, got.Checksums, c.name)
+		require.Equal(t, want.TraceRecords, got.TraceRecords, c.name)
 		require.Equal(t, c.forked, got.Cost.Shared > 0, c.name)
 	}
 	for range 6 {
 		s.Lasts += second / 10
-		_, err := forks.Drive(t.Context(), s, folder)
-		require.NoError(t, err)
+		drive()
 	}
-	left, err := os.ReadDir(scratch)
-	require.NoError(t, err)
-	require.Len(t, left, 4, "the latest paused runs")
+	require.Len(t, forks.trunks, maxTrunks, "the latest paused runs")
 	require.NoError(t, forks.Close())
-	left, err = os.ReadDir(scratch)
-	require.NoError(t, err)
-	require.Empty(t, left)
+	require.Empty(t, forks.trunks)
 }

@@ -132,6 +132,22 @@ func TestSmallest(t *testing.T) {
 	}
 }
 
+func TestNodesAndClientsGoBeforeTheWaits(t *testing.T) {
+	s := rich(t)
+	s.Cluster.Nodes = 5
+	side := scenarios.Side(scenarios.Node(4), scenarios.Node(2))
+	s.Plan = scenarios.Plan{scenarios.At(15*time.Second, scenarios.Partition(side, scenarios.Side(scenarios.Others)))}
+	_, err := smallestOf(t, s, func(s scenarios.Scenario) (bool, error) {
+		return s.Cluster.Nodes > 1 && s.Load.EphemeralClients > 0 && has(s, run.KindPartition), nil
+	}, func(s scenarios.Scenario) {
+		if s.Plan[0].At < 15*time.Second {
+			require.Equal(t, 2, s.Cluster.Nodes)
+			require.Equal(t, 1, s.Load.EphemeralClients)
+		}
+	})
+	require.NoError(t, err)
+}
+
 // A search that is ended has the best until then.
 func TestSmallestIsInterrupted(t *testing.T) {
 	stop, runs := errors.New("stop"), 0

@@ -86,6 +86,12 @@ func TestSuite(t *testing.T) {
 	simtest.Catalog(t, os.Getenv("PROGRAM"), strings.Fields(os.Getenv("SCENARIOS"))...)
 }
 
+func TestThreeSeeds(t *testing.T) {
+	simtest.Seeds(t, 3)
+	t.Run("run", func(t *testing.T) { simtest.Run(t, func(*simtest.World) {}) })
+	t.Run("catalog", func(t *testing.T) { simtest.Catalog(t, "", "calm") })
+}
+
 func TestBoots(t *testing.T) {
 	simtest.Run(t, func(w *simtest.World) { w.Boot("n1", os.Getenv("PROGRAM")).Exit() })
 }

@@ -11,7 +11,6 @@ import (
 	"muster/internal/runner/runnertest"
 	"muster/model"
 	"muster/model/explanation"
-	"muster/model/run"
 	"muster/scenarios"
 )
 
@@ -30,27 +29,28 @@ func TestShrinkingStartsFromTheBeginningThatFails(t *testing.T) {
 			scenarios.At(killedAt, scenarios.Kill(scenarios.Any)),
 			scenarios.At(killedAt+5*time.Second, scenarios.Restart(scenarios.Victims)),
 		}
-		f := Failure{System: runnertest.Own(t), Property: "write_outage", Scenario: s}
-		cause, err := f.FindCause(t.Context(), 1, func(uint64) bool { return true })
+		r := Runner{Failure: Failure{System: runnertest.Own(t), Property: "write_outage", Scenario: s}}
+		defer r.Close()
+		require.NoError(t, r.Reproduce(t.Context()))
+		require.NoError(t, r.FindCause(t.Context(), func() bool { return true }))
+		start, err := r.Start(t.Context())
 		require.NoError(t, err)
-		start, err := cause.Start(t.Context())
-		require.NoError(t, err)
-		require.Equal(t, want, start.Lasts)
+		require.Equal(t, want, start.End())
 
 		// An outage of the other path would be another failure.
-		other := cause.first.verdict
-		impact := measured(other)
+		other := r.First
+		impact := measured(other.verdict)
 		require.Equal(t, "raft", impact.Path)
 		impact.Path = "distro"
-		other.Objective = &verdict.Objective{Measured: &impact}
-		isKept, _, err := cause.KeptIn(t.Context(), s, 0, other, run.Plan{})
+		other.verdict.Objective = &verdict.Objective{Measured: &impact}
+		isKept, _, err := r.HasCause(t.Context(), s, 0, other)
 		require.NoError(t, err)
 		require.False(t, isKept)
 
 		// No timer cures the outage, so no beginning has this cause.
-		cause.Needs = []explanation.Need{{Shorter: "nacos.naming.client.expired.time=6000", Passed: 3}}
-		start, err = cause.Start(t.Context())
+		r.Cause.Needs = []explanation.Need{{Shorter: "nacos.naming.client.expired.time=6000", Passed: 3}}
+		start, err = r.Start(t.Context())
 		require.NoError(t, err)
-		require.Equal(t, lasts, start.Lasts)
+		require.Equal(t, lasts, start.End())
 	}
 }
