@@ -70,23 +70,6 @@ type comparison struct {
 	onBase           runner.Result
 }
 
-// compareOriginal repeats the failing run on the base. A nil base compares nothing.
-func (b *base) compareOriginal(ctx context.Context) (comparison, error) {
-	if b == nil {
-		return comparison{}, nil
-	}
-	return b.compare(ctx, b.failure.Original, false)
-}
-
-// compareReduced also compares the reduced case, unless the original's comparison is exact. It returns the better one.
-func (b *base) compareReduced(ctx context.Context, original comparison, s scenarios.Scenario) (comparison, error) {
-	if b == nil || original.exact {
-		return original, nil
-	}
-	reduced, err := b.compare(ctx, s, true)
-	return better(original, reduced), err
-}
-
 // better returns the comparison that shows more. If only one of the cases passes on the base, it keeps the doubt that
 // says why the other does not.
 func better(original, reduced comparison) comparison {
@@ -102,7 +85,11 @@ func better(original, reduced comparison) comparison {
 	return reduced
 }
 
+// compare repeats a failing case on the base. A nil base compares nothing.
 func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced bool) (c comparison, _ error) {
+	if b == nil {
+		return c, nil
+	}
 	f := b.failure
 	scenario, seed := b.builds.WithoutDefects(failing), f.Run.Seed
 	is, err := exact.Make(ctx, b.builds.Changed, failing, seed)
@@ -125,7 +112,7 @@ func (b *base) compare(ctx context.Context, failing scenarios.Scenario, reduced 
 	}
 	pair := exact.Compare(was.Exact, is.Exact)
 	if pair.Class == exact.Doubtful {
-		if pair, err = b.builds.ConfirmEach(ctx, moved, scenario, seed, pair); err != nil {
+		if pair, err = b.builds.Confirm(ctx, moved, scenario, seed, pair); err != nil {
 			return c, err
 		}
 	}

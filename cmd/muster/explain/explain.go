@@ -83,22 +83,23 @@ func (r Request) Run(ctx context.Context) error {
 		return err
 	}
 	compareBegan := host.CPUTime()
-	compared, err := base.compareOriginal(ctx)
+	compared, err := base.compare(ctx, failure.Original, false)
 	if err != nil {
 		return err
 	}
 	began += host.CPUTime() - compareBegan // it may build programs, so the budget does not count it
-	isChangeKnown := compared.exact
-	if isChangeKnown {
+	if compared.exact {
 		q.Printer.Change(compared.change)
 	}
 	if err := r.examine(ctx, q, s, began); err != nil {
 		return err
 	}
-	if compared, err = base.compareReduced(ctx, compared, cases.Scenario(q.Case)); err != nil {
-		return err
-	}
-	if !isChangeKnown {
+	if !compared.exact {
+		reduced, err := base.compare(ctx, cases.Scenario(q.Case), true)
+		if err != nil {
+			return err
+		}
+		compared = better(compared, reduced)
 		q.Printer.Change(compared.change)
 	}
 	if err := base.confirm(ctx, compared, r.Jobs); err != nil {

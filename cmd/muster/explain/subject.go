@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"muster/checker"
@@ -85,25 +84,14 @@ func blameIn(folder run.Folder, property verdict.Property) []string {
 const slack = 2 * time.Second
 
 func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (shrink.Case, error) {
-	var more atomic.Bool
 	shrinker := s.Shrinker()
 	shrinker.Key = s.key
-	shrinker.Counted = func(t shrink.Trial) { more.Store(observe(t.Result)) }
-	shrinker.Run = func(ctx context.Context, c shrink.Case) (shrink.Trial, error) {
-		if !more.Load() {
-			return shrink.Trial{}, reduce.ErrBudget
-		}
-		return s.Try(ctx, c)
-	}
-	shrinker.Counted(shrinker.Best)
-	isShrunk, err := s.reuseShrunk(ctx, &shrinker.Best)
-	if err != nil {
-		return shrink.Case{}, err
-	}
-	if !isShrunk && !more.Load() {
-		return shrinker.Best.Case, nil
-	}
-	if !isShrunk {
+	shrinker.Counted = func(t shrink.Trial) bool { return observe(t.Result) }
+	hasTime := observe(s.First.Run)
+	switch isShrunk, err := s.reuseShrunk(ctx, &shrinker.Best); {
+	case err != nil, !isShrunk && !hasTime:
+		return shrinker.Best.Case, err
+	case !isShrunk:
 		if shrinker.Best, err = s.Start(ctx); err == nil {
 			err = reduce.Scenario(ctx, shrinker)
 		}
@@ -116,7 +104,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	longer.Phases[0].Lasts += slack
 	if s.key(longer) != "" {
 		t, err := s.Try(ctx, longer)
-		shrinker.Counted(t)
+		observe(t.Result)
 		if err != nil || t.Fails {
 			return longer, err
 		}
@@ -167,18 +155,6 @@ func (s *subject) Run(ctx context.Context, c shrink.Case, at time.Duration, seed
 
 func countFaults(c shrink.Case) int {
 	return len(c.Faults()) + len(c.Load.Load.Silences) + len(c.Load.Load.Outages)
-}
-
-func (s *subject) Controls(c shrink.Case) (controls []diagnose.Control[cases.Setup]) {
-	if c.Load.Load.SteadyCalls.Deaths {
-		control := diagnose.Control[cases.Setup]{Case: c.Clone(), Text: "the deaths among the steady calls"}
-		control.Case.Load.Load.SteadyCalls.Deaths = false
-		controls = append(controls, control)
-	}
-	for fewer, what := range reduce.WithoutEachPause(cases.Scenario(c)) {
-		controls = append(controls, diagnose.Control[cases.Setup]{Case: cases.Of(fewer, c.Seed), Text: what})
-	}
-	return controls
 }
 
 func (s *subject) Checks(reduced shrink.Case) []diagnose.Check {

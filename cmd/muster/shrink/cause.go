@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"muster/checker/verdict"
+	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
 	"muster/model/explanation"
 	"muster/model/run"
@@ -21,11 +22,10 @@ import (
 // must reach beyond the victims of its faults if it did. An objective must be missed on the same path, and its time
 // must stay at least half as long.
 
-// isOfObjective reports whether the failure is a missed objective.
-func (f Failure) isOfObjective() bool { return f.Scenario.HasObjectives() }
-
 // hasManyCauses reports whether a smaller case could have the failure's signature for another reason.
-func (f Failure) hasManyCauses() bool { return f.isOfObjective() || f.Scenario.Cluster.AsNacos }
+func (f Failure) hasManyCauses() bool {
+	return f.Scenario.HasObjectives() || f.Scenario.Cluster.AsNacos
+}
 
 // FindCause sets Cause. It repeats the failure without some of its nodes' switches and settings, and asks more before
 // each of these runs.
@@ -35,7 +35,7 @@ func (r *Runner) FindCause(ctx context.Context, more func() bool) error {
 	}
 	cluster := r.Scenario.Cluster
 	factors := reduce.Factors{Switches: slices.Concat(cluster.Defects(), cluster.Imitated())}
-	if r.isOfObjective() { // the bounds of a guarantee follow from the settings
+	if r.Scenario.HasObjectives() { // the bounds of a guarantee follow from the settings
 		factors.Settings = slices.Sorted(maps.Keys(cluster.Settings))
 	}
 	timers, err := r.timers(r.First.verdict)
@@ -92,9 +92,11 @@ func behaviours(needs []explanation.Need, cluster scenarios.Cluster) (all []expl
 // recurrence compares a run with that of the failure.
 func (r *Runner) recurrence(o Observation) reduce.Recurrence {
 	staysAtVictims := o.onlyAtVictims && !r.First.onlyAtVictims
-	isMuchShorter := measuredTime(o.verdict) < measuredTime(r.First.verdict)/2
+	was := measured(r.First.verdict)
+	isTime := was.Unit == verdict.UnitTime // a count falls with the load
+	isMuchShorter := isTime && measured(o.verdict).Value < was.Value/2
 	switch {
-	case sameFailure(o.verdict, r.First.verdict) && !staysAtVictims && !isMuchShorter:
+	case o.Outcome == diagnose.Fails && !staysAtVictims && !isMuchShorter:
 		return reduce.Recurs
 	case o.verdict.Outcome == verdict.Holds || o.verdict.Known:
 		return reduce.Gone
@@ -102,15 +104,6 @@ func (r *Runner) recurrence(o Observation) reduce.Recurrence {
 		return reduce.Changed
 	}
 	return reduce.Unjudged
-}
-
-// measuredTime returns the figure of an objective in milliseconds. It is 0 for any other verdict, and for a count,
-// which falls with the load.
-func measuredTime(v verdict.Verdict) float64 {
-	if impact := measured(v); impact.Unit == verdict.UnitTime {
-		return impact.Value
-	}
-	return 0
 }
 
 // measured returns the figure of an objective. It is zero for any other verdict.

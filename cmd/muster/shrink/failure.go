@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"muster/checker/verdict"
 	"muster/cmd/muster/replay"
-	"muster/internal/runner"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/system/source"
@@ -162,29 +162,22 @@ func (f Failure) parentOf(shrunk run.Run) parent {
 }
 
 // Shrunk returns what muster shrink has made of the failure: itself, or the run beside it if that was shrunk from this
-// very run, and has the same programs and kind of failure.
+// very run and expects the same. Only running it shows whether it still has the failure.
 func (f Failure) Shrunk() (_ Failure, found bool) {
 	if strings.HasSuffix(f.Run.Scenario, words.ShrunkSuffix) {
 		return f, true
 	}
-	both, err := reports.ReadResults([]run.Folder{f.Folder, f.Folder + words.ShrunkSuffix})
-	if err != nil {
-		return f, false
-	}
-	small := both[1]
+	folder := f.Folder + words.ShrunkSuffix
+	small, err := runs.Read(folder)
 	var recorded parent
-	if small.Folder.ReadJSON(parentFile, &recorded) != nil || recorded != f.parentOf(small.Run) {
+	if err != nil || folder.ReadJSON(parentFile, &recorded) != nil || recorded != f.parentOf(small) {
 		return f, false
 	}
-	sameRun := small.Run.Scenario == f.Scenario.Name && small.Run.Seed == f.Run.Seed &&
-		slices.Equal(small.Run.Guests, f.Run.Guests) && small.Run.Known.Hash() == f.Run.Known.Hash()
-	scenario, err := scenarios.Parse(small.Run.Details)
-	was, _ := runner.Result{Verdicts: both[0].Verdicts}.Verdict(f.Property)
-	is, _ := runner.Result{Verdicts: small.Verdicts}.Verdict(f.Property)
-	if err != nil || !sameRun || !sameFailure(was, is) {
+	scenario, err := scenarios.Parse(small.Details)
+	if err != nil || !maps.Equal(scenario.Expect, f.Scenario.Expect) {
 		return f, false
 	}
 	scenario.Known, scenario.File, scenario.Command = f.Run.Known, "", f.Scenario.Command
-	f.Folder, f.Scenario = small.Folder, scenario
+	f.Folder, f.Scenario = folder, scenario
 	return f, true
 }

@@ -59,7 +59,7 @@ func TestARaceIsReducedToItsLine(t *testing.T) {
 	s.runner.Scenario = s.runner.first(scenario, injected)
 	require.NoError(t, s.shrink(t.Context()))
 	t.Log(progress.String(), printed.String())
-	require.Contains(t, printed.String(), "Without its last fault, delay at ")
+	require.Contains(t, printed.String(), "Without its last fault, delay leader at ")
 	require.NotContains(t, printed.String(), "still violated")
 	small, err := scenarios.ReadFile(string(s.Out) + ".json")
 	require.NoError(t, err)

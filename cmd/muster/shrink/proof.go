@@ -1,19 +1,21 @@
 package shrink
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
 	"strconv"
 	"strings"
+	"time"
 
 	"muster/checker/verdict"
 	"muster/internal/runner"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system/open"
+	"muster/internal/search/cases"
 	"muster/internal/search/control"
 	"muster/internal/search/diagnose"
-	"muster/internal/search/reduce"
 	"muster/model/explanation"
 	"muster/model/run"
 	"muster/model/words"
@@ -26,10 +28,15 @@ import (
 // passes once the bug is fixed.
 func (s *reduction) proven(ctx context.Context, smallest scenarios.Scenario) (scenarios.Scenario, []string, error) {
 	best, err := s.prove(ctx, smallest)
-	for _, longer := range reduce.CalmEndings(smallest) {
+	original := smallest
+	// A violation can show at once, but a property may need a period without writes to hold.
+	for _, calm := range []time.Duration{8 * time.Second, 32 * time.Second} {
 		if err != nil || best.unproven == 0 {
 			break
 		}
+		longer := original
+		longer.Load.Stop = cmp.Or(original.Load.Stop, original.Lasts)
+		longer.Lasts += calm
 		var next proof
 		if next, err = s.prove(ctx, longer); next.fails && next.unproven < best.unproven {
 			smallest, best = longer, next
@@ -70,8 +77,11 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 		scenario scenarios.Scenario
 	}
 	var controls []variant
-	if fewer, what := reduce.WithoutLastFault(smallest); what != "" {
-		controls = append(controls, variant{"Without its last fault, " + what, r.System, fewer})
+	reduced := cases.Of(smallest, r.Run.Seed)
+	ofPlan, _ := diagnose.WithoutEachFault(reduced, nil)
+	if all := append(r.Controls(reduced), ofPlan...); len(all) > 0 {
+		last := all[len(all)-1]
+		controls = []variant{{"Without its last fault, " + last.Text, r.System, cases.Scenario(last.Case)}}
 	}
 	healthy := smallest
 	healthy.Cluster.Failpoints = nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"muster/checker/signature"
 	"muster/checker/verdict"
@@ -17,7 +18,9 @@ import (
 	"muster/internal/search/cases"
 	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
+	"muster/model"
 	"muster/model/explanation"
+	"muster/model/minimize"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim"
@@ -127,11 +130,13 @@ func (r *Runner) conclude(ctx context.Context, running *execution.Execution, not
 	if exercised, isJudged := result.Verdict(verdict.Exercised); isJudged && exercised.Outcome != verdict.Holds {
 		o.idle = &exercised
 	}
-	isFirst := r.First.verdict.Outcome != verdict.Violated
+	first := r.First.verdict
+	isFirst := first.Outcome != verdict.Violated
+	isSame := o.verdict.Known == first.Known && signature.Of(o.verdict) == signature.Of(first)
 	isViolated := o.verdict.Outcome == verdict.Violated
 	isNews := isViolated && !o.verdict.Known
 	switch {
-	case isViolated && isFirst, sameFailure(o.verdict, r.First.verdict):
+	case isViolated && isFirst, isViolated && isSame:
 		o.Run = diagnose.NewRun(in, diagnose.Fails, o.verdict)
 	case !isNews && end == run.Completed:
 		o.Run = diagnose.NewRun(in, diagnose.Passes, o.verdict)
@@ -173,10 +178,34 @@ func (o Observation) conclusion() verdict.Verdict {
 	return o.verdict
 }
 
-// sameFailure reports whether two verdicts are violations with the same signature.
-func sameFailure(a, b verdict.Verdict) bool {
-	areViolated := a.Outcome == verdict.Violated && b.Outcome == verdict.Violated
-	return areViolated && a.Known == b.Known && signature.Of(a) == signature.Of(b)
+// Controls returns the case without each of the faults that are part of its load.
+func (*Runner) Controls(c Case) (controls []diagnose.Control[cases.Setup]) {
+	add := func(text string, remove func(*model.Load)) {
+		fewer := c
+		remove(&fewer.Load.Load)
+		controls = append(controls, diagnose.Control[cases.Setup]{Case: fewer, Text: text})
+	}
+	load := c.Load.Load
+	if load.SteadyCalls.Deaths {
+		add("the deaths among the steady calls", func(l *model.Load) { l.SteadyCalls.Deaths = false })
+	}
+	for i, outage := range load.Outages {
+		add(fmt.Sprintf("the outage of server %d %s", outage.Server, during(outage.From, outage.For)),
+			func(l *model.Load) { l.Outages = minimize.Without(l.Outages, i, i+1) })
+	}
+	for i, silence := range load.Silences {
+		add(fmt.Sprintf("the silence of client %d %s", silence.Client, during(silence.From, silence.For)),
+			func(l *model.Load) { l.Silences = minimize.Without(l.Silences, i, i+1) })
+	}
+	return controls
+}
+
+// during describes the time of a silence or an outage. One that lasts 0 has no end.
+func during(from, lasts time.Duration) string {
+	if lasts == 0 {
+		return fmt.Sprintf("from %v on", from)
+	}
+	return fmt.Sprintf("from %v to %v", from, from+lasts)
 }
 
 // Checks returns the ways to check a fix, the preferred one first. folder will hold the run of the reduced scenario.

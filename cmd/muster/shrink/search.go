@@ -25,13 +25,13 @@ type (
 	Case = cases.Case[cases.Setup]
 	// Trial is a case with its run.
 	Trial = reduce.Trial[cases.Setup, diagnose.Run]
+	// Shrinker reduces a scenario.
+	Shrinker = reduce.Shrinker[cases.Setup, diagnose.Run]
 )
 
 // Shrinker returns a shrinker without a budget, whose best case is the failure's own.
-func (r *Runner) Shrinker() *reduce.Shrinker[cases.Setup, diagnose.Run] {
-	return &reduce.Shrinker[cases.Setup, diagnose.Run]{
-		Run: r.Try, Key: r.Key, Jobs: r.Jobs, Best: r.trialOf(r.Scenario, r.First),
-	}
+func (r *Runner) Shrinker() *Shrinker {
+	return &Shrinker{Run: r.Try, Key: r.Key, Jobs: r.Jobs, Best: r.trialOf(r.Scenario, r.First)}
 }
 
 // Key is the shrinker's Key.
@@ -86,7 +86,7 @@ func (r *Runner) Start(ctx context.Context) (Trial, error) {
 	for share := time.Duration(8); share > 1 && r.hasManyCauses(); share /= 2 {
 		end := (r.Scenario.Lasts / share).Truncate(time.Second)
 		// An objective's evidence is its worst case, which a milder miss may precede.
-		if end <= whole.At && !r.isOfObjective() {
+		if end <= whole.At && !r.Scenario.HasObjectives() {
 			continue
 		}
 		if beginning, err := r.Try(ctx, whole.Until(end, time.Second)); beginning.Fails || err != nil {

@@ -16,7 +16,6 @@ import (
 	"muster/internal/runner/runs"
 	"muster/internal/search/cases"
 	"muster/internal/search/control"
-	"muster/internal/search/diagnose"
 	"muster/internal/search/reduce"
 	"muster/model/explanation"
 	"muster/model/host"
@@ -66,7 +65,7 @@ type reduction struct {
 	runner Runner
 	// control is nil if there is no different program.
 	control  *control.Control
-	shrinker *reduce.Shrinker[cases.Setup, diagnose.Run]
+	shrinker *Shrinker
 	// began is the CPU time of the process before the first run.
 	began time.Duration
 }

@@ -103,7 +103,7 @@ func (c *comparison) control(idle bool) task {
 	doubtful := p.Pair
 	scenario := p.scenarioWith(p.seed)
 	return task{aside: func(ctx context.Context) (func(), error) {
-		result, err := c.builds.Confirm(ctx, scenario, p.seed, doubtful)
+		result, err := c.builds.Confirm(ctx, scenario, scenario, p.seed, doubtful)
 		return func() { p.Pair, p.controlled = result, true }, err
 	}}
 }

@@ -30,7 +30,7 @@ const maxFirstControls = 4
 // testOriginal runs the original case without each of its faults, with its own seed. If there are many, it removes
 // them together, and leaves it to shrinking to tell them apart.
 func (q *Inquiry[L]) testOriginal() {
-	controls, _ := withoutEachFault(q.Case, q.Reference.Faults)
+	controls, _ := WithoutEachFault(q.Case, q.Reference.Faults)
 	ofLoad := q.subject.Controls(q.Case)
 	if len(controls) > 1 && len(controls)+len(ofLoad) > maxFirstControls {
 		calm := Control[L]{Case: q.Case.Clone()}
@@ -61,7 +61,7 @@ const controlSeeds = 3
 
 // testFaults runs the reduced case without each of its faults.
 func (q *Inquiry[L]) testFaults() {
-	controls, others := withoutEachFault(q.Case, q.Reference.Faults)
+	controls, others := WithoutEachFault(q.Case, q.Reference.Faults)
 	controls = append(controls, q.subject.Controls(q.Case)...)
 	for _, c := range controls {
 		q.Faults = append(q.Faults, explanation.Fault{Text: c.Text, At: c.At})
@@ -95,8 +95,8 @@ func (q *Inquiry[L]) testFaults() {
 	}
 }
 
-// withoutEachFault returns the controls of a case whose run had these injections, and the other injections.
-func withoutEachFault[L cases.Load[L]](
+// WithoutEachFault returns the controls of a case whose run had these injections, and the other injections.
+func WithoutEachFault[L cases.Load[L]](
 	c cases.Case[L], injected []run.Injection,
 ) (controls []Control[L], _ []run.Injection) {
 	injected = slices.Clone(injected)

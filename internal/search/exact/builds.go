@@ -96,13 +96,8 @@ const Controls, finalists = 5, 4
 
 // Confirm repeats a Doubtful pair with other network latencies, from when the machines first differed. If an answer
 // differs in the same way each time, the result is Different and has only such answers. Otherwise it is unchanged. The
-// scenario lacks the defects.
-func (b *Builds) Confirm(ctx context.Context, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
-	return b.ConfirmEach(ctx, s, s, seed, p)
-}
-
-// ConfirmEach is like Confirm for a base that has its own form of the scenario, with faults at other lines.
-func (b *Builds) ConfirmEach(ctx context.Context, onBase, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
+// scenario lacks the defects. onBase is its form for the base, whose faults may name other lines.
+func (b *Builds) Confirm(ctx context.Context, onBase, s scenarios.Scenario, seed uint64, p Pair) (Pair, error) {
 	return confirm(p, func(control uint64, until time.Duration) ([]difference.Answer, error) {
 		during := Interval{p.Machines.From, until + patience(s)}
 		base, err := jittered(ctx, b.Base, onBase, seed, seed+control, during)

@@ -136,7 +136,7 @@ func TestRealRuns(t *testing.T) {
 		p := Compare(base, made(b.Changed, b.WithDefects(s)))
 		require.Greater(t, p.Machines.From, s.Load.WarmUp/2, "switching a defect on is no difference")
 		p.Class = Doubtful
-		p, err := b.Confirm(t.Context(), s, 1, p)
+		p, err := b.Confirm(t.Context(), s, s, 1, p)
 		require.NoError(t, err)
 		require.Equal(t, Different, p.Class)
 		require.Contains(t, p.Answers[0].Kind, "ephemeral instance")

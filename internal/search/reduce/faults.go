@@ -25,20 +25,13 @@ func (s *Shrinker[L, R]) RemoveFaults() {
 
 // WithoutFaults returns a new list without faults[from:to], and without the steps that then undo nothing.
 func WithoutFaults(faults []cases.Fault, from, to int) []cases.Fault {
-	isIdle := idleRemedies()
-	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool { return isIdle(f.Fault) })
-}
-
-// idleRemedies returns a function to call with the fault of each step of a plan, in order. It reports whether the step
-// would undo a fault that no earlier step has injected.
-func idleRemedies() func(scenarios.Fault) bool {
 	var injected []scenarios.Fault
-	return func(f scenarios.Fault) bool {
+	return slices.DeleteFunc(minimize.Without(faults, from, to), func(f cases.Fault) bool {
 		if f.Kind.Lasts() {
-			injected = append(injected, f)
+			injected = append(injected, f.Fault)
 		}
 		return f.Kind.Ends() && !slices.ContainsFunc(injected, f.Reverts)
-	}
+	})
 }
 
 // RemoveTargets takes one machine out of a fault that names several, and out of the step that undoes the fault.

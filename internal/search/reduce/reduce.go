@@ -48,8 +48,9 @@ type Shrinker[L cases.Load[L], R any] struct {
 	Budget uint64
 	// Adopted, if not nil, is called with each new Best.
 	Adopted func(Trial[L, R])
-	// Counted, if not nil, is called with each run that counts, in an order that does not depend on Jobs.
-	Counted func(Trial[L, R])
+	// Counted, if not nil, is called with each run that counts, in an order that does not depend on Jobs. If it
+	// returns false, the budget is used up.
+	Counted func(Trial[L, R]) bool
 	// Best is the smallest failing case so far. The caller sets it to the original.
 	Best Trial[L, R]
 	// Runs counts the runs. A run that was started ahead and not needed does not count.
@@ -164,8 +165,8 @@ func (s *Shrinker[L, R]) find(candidates iter.Seq[cases.Case[L]], again bool) (i
 			break
 		}
 		s.failed[a.key], s.spent = a.Fails, s.spent+a.Cost
-		if s.Counted != nil {
-			s.Counted(a.Trial)
+		if s.Counted != nil && !s.Counted(a.Trial) {
+			s.err = ErrBudget
 		}
 		s.Runs++
 		if a.Fails {

@@ -66,13 +66,13 @@ func Scenario[R any](ctx context.Context, s *Shrinker[cases.Setup, R]) error {
 			s.EndSooner(max(s.Best.At, 10*time.Second).Truncate(time.Second))
 		}
 	}
-	// Fewer nodes and clients make all later runs cheaper. They precede the exact end, because the failure may then show
-	// later. They follow the faults, and the rate of operations comes last, because under a high load a failure survives
-	// other changes.
+	// Fewer nodes and clients make all later runs cheaper. They precede the exact end, because the failure may then
+	// show later. They follow the faults, and the rate of operations is lowered late, because under a high load a
+	// failure survives other changes.
 	return s.Reduce(ctx, nil, []func(){
 		shortenLongRun, cutTail, func() { removeParts(s) }, s.RemoveFaults, removePauses, step(withFewerNodes),
-		step(withFewerClients), func() { s.EndSooner(time.Second) }, step(withoutSettings), roundTimes,
-		func() { restoreDefaults(s) }, step(withUsualSnapshots), step(withFewerDefects), s.RemoveTargets,
+		step(withFewerClients), func() { s.EndSooner(time.Second) }, func() { restoreDefaults(s) },
+		roundTimes, step(withUsualSnapshots), step(withFewerDefects), s.RemoveTargets,
 		s.ShortenWaits, step(withOneClientForLonger), step(withFewerOperations), s.WeakenFaults, step(withPlainRoles),
 		step(withoutDetails),
 	})
@@ -113,11 +113,9 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 			}
 			return role
 		})
-		for i := range fewer.Plan {
-			fault := &fewer.Plan[i].Fault
-			fault.On = distinct(fault.On)
-			for j, side := range fault.Sides {
-				fault.Sides[j] = distinct(side)
+		for _, step := range fewer.Plan { // a side may name a node only once
+			for i, side := range step.Fault.Sides {
+				step.Fault.Sides[i] = slices.Compact(slices.Sorted(slices.Values(side)))
 			}
 		}
 		fewer.Cluster.Nodes, fewer.Load.Scripted = nodes, slices.Clone(s.Load.Scripted)
@@ -128,16 +126,6 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 		simpler = append(simpler, withoutLostSettings(fewer))
 	}
 	return simpler
-}
-
-// distinct returns the first occurrence of each role.
-func distinct(roles []scenarios.Role) (first []scenarios.Role) {
-	for _, role := range roles {
-		if !slices.Contains(first, role) {
-			first = append(first, role)
-		}
-	}
-	return first
 }
 
 // withRoles returns the scenario with the roles of all faults replaced.

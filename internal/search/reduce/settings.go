@@ -39,14 +39,6 @@ func withSettings(s scenarios.Scenario, keep func(key string) bool) scenarios.Sc
 	return s
 }
 
-// withoutSettings restores all defaults at once, which takes one run.
-func withoutSettings(s scenarios.Scenario) []scenarios.Scenario {
-	if keepsSettings(s) {
-		return nil
-	}
-	return []scenarios.Scenario{withSettings(s, func(string) bool { return false })}
-}
-
 // withoutLostSettings removes the settings of nodes that the cluster no longer has.
 func withoutLostSettings(s scenarios.Scenario) scenarios.Scenario {
 	nodes := s.Cluster.DistinctNodes()
