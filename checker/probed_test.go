@@ -54,6 +54,8 @@ func TestProbed(t *testing.T) {
 		s.in.Run.Clients["clients-1"] = []string{"v"}
 		return s
 	}
+	selfReporting := killed()
+	selfReporting.in.Run.Details = []byte(`{"load": {"variety": {"probe": "none"}}}`)
 	busy := func(noticed float64) *sketch {
 		s := two().allObserve(3, noticed, a, b).allObserve(noticed, 60, sick(a), b).allObserve(60, 90, a, b)
 		s.in.Run.Details = []byte(`{"load": {"variety": {"probe": "busy"}}}`)
@@ -87,6 +89,7 @@ func TestProbed(t *testing.T) {
 			allObserve(3, 59, a, b).allObserve(61, 90, a, b), Holds, "not checked: of 2 servers, none was down"},
 		{"it was killed with its client", killed().allObserve(25, 90, sick(a), b), Holds, "1 outage"},
 		{"which must be noticed too", killed().allObserve(25, 90, a, b), Violated, "down since 20.000 s"},
+		{"unless it reports its own health", selfReporting.allObserve(25, 90, a, b), Holds, "while it was up"},
 		{"never registered", persistentSketch().serves(a, model.ServerListens, 1).serves(a, model.ServerGone, 20).
 			allObserve(3, 90, a), Undecided, "of 0 servers"},
 	})

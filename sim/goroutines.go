@@ -56,6 +56,9 @@ func (m *Machine) Stacks() (string, error) {
 		for _, frame := range first.Stack {
 			fmt.Fprintf(&text, "%s\n\t%s\n", frame.Function, frame.Site())
 		}
+		if first.IsDeeper {
+			text.WriteString("...further frames elided...\n")
+		}
 		if first.Creator.Function != "" && !inRuntime(first.Creator) {
 			fmt.Fprintf(&text, "created by %s\n\t%s\n", first.Creator.Function, first.Creator.Site())
 		}

@@ -138,10 +138,7 @@ const lastWords = 50
 // LastWords returns up to 50 last lines of the current or last program's output.
 func (m *Machine) LastWords() (lines []string) {
 	for _, line := range m.words {
-		if hide := m.world.trace.Hide; hide != nil {
-			line = hide(line)
-		}
-		lines = append(lines, line)
+		lines = append(lines, m.world.hide(line))
 	}
 	return lines
 }
@@ -205,7 +202,7 @@ func (m *Machine) kernel() machine.Kernel {
 		Print:   m.print,
 
 		PrintValues: m.printValues,
-		IsPrinting:  m.isPrinting,
+		BeginPrint:  m.beginPrint,
 		Interceptor: &m.calls,
 		Preempter:   &m.preempter,
 		Delayed:     m.delayed,

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +22,8 @@ import (
 type Prints struct {
 	// Lines have the form FILE:LINE: EXPRESSIONS.
 	Lines []string
+	// Folder is the working directory for a FILE that is a relative path.
+	Folder string
 	// Machines, From and To select what is printed. They are like those of a trace.Filter.
 	Machines []string
 	From, To time.Duration
@@ -33,6 +36,7 @@ type Printer struct {
 	lines      []printedLine
 	out, notes io.Writer
 	printed    map[string]bool    // by site
+	unfinished int                // counts the prints that have begun and not ended
 	added      map[string]Program // by the hash of the program without prints
 }
 
@@ -88,7 +92,7 @@ func (p *Printer) build(ctx context.Context, program Program) (Program, error) {
 	for i := range p.lines {
 		line := &p.lines[i]
 		if line.Path == "" {
-			if line.Path, err = findSource(sources, line.file); err != nil {
+			if line.Path, err = findSource(sources, line.file, p.localFile(line.file)); err != nil {
 				return program, err
 			}
 			if line.Path != "" {
@@ -109,10 +113,18 @@ func (p *Printer) build(ctx context.Context, program Program) (Program, error) {
 	return Load(ctx, built)
 }
 
-// findSource returns the path of the source that a name stands for, or "". The name is a path from the working
-// directory, or else the end of a source's path or of its name in stack traces. The user's own sources come first.
-func findSource(sources []guest.Source, name string) (string, error) {
-	given, _ := os.Stat(name)
+// localFile returns the file that has a name as its path, or nil.
+func (p *Printer) localFile(name string) os.FileInfo {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(p.selected.Folder, name)
+	}
+	info, _ := os.Stat(name)
+	return info
+}
+
+// findSource returns the path of the source that is the given file, or "". Without a file, name is the end of the
+// source's path or of its name in stack traces, and the user's own sources come first.
+func findSource(sources []guest.Source, name string, given os.FileInfo) (string, error) {
 	var own, others []string
 	for _, s := range sources {
 		matches := Frame{File: s.Name, Line: 1}.Matches(name+":1") || strings.HasSuffix(s.Path, "/"+name)
@@ -139,7 +151,10 @@ func findSource(sources []guest.Source, name string) (string, error) {
 // CheckFound returns an error for each file that none of the added programs has.
 func (p *Printer) CheckFound() (err error) {
 	for _, line := range p.lines {
-		if line.Path == "" {
+		if line.Path == "" && p.localFile(line.file) != nil {
+			err = errors.Join(err, fmt.Errorf("%s is a file in the working directory, but no simulated program of the "+
+				"run is built from it; for another file of that name, add its folder", line.file))
+		} else if line.Path == "" {
 			err = errors.Join(err, fmt.Errorf("no program of the run is built from %s; it must be a file outside Go's "+
 				"standard library, in a simulated program that muster builds from its sources", line.file))
 		}
@@ -147,8 +162,13 @@ func (p *Printer) CheckFound() (err error) {
 	return err
 }
 
-// NoteSilentLines names the lines that have printed nothing.
+// NoteSilentLines names the lines that have printed nothing, or says that an expression has blocked.
 func (p *Printer) NoteSilentLines() {
+	if p.unfinished > 0 {
+		fmt.Fprintln(p.notes, "an expression never returned, and blocked its goroutine; "+
+			"a String method may wait for a lock that is held at that line")
+		return
+	}
 	where := ""
 	if len(p.selected.Machines) > 0 || p.selected.From > 0 || p.selected.To > 0 {
 		where = " in the selected time and machines"
@@ -163,14 +183,18 @@ func (p *Printer) NoteSilentLines() {
 // SetPrinter sets the receiver of the values that programs print, which may be nil. Forks do not inherit it.
 func (w *World) SetPrinter(p *Printer) { w.options.printer = p }
 
-// isPrinting reports whether values from this machine are wanted now.
-func (m *Machine) isPrinting() bool {
+// beginPrint reports whether values from this machine are wanted now. If so, printValues follows.
+func (m *Machine) beginPrint() bool {
 	p := m.world.options.printer
 	if p == nil {
 		return false
 	}
 	filter := trace.Filter{Machines: p.selected.Machines, From: p.selected.From, To: p.selected.To}
-	return filter.Wants(&trace.Record{At: m.world.Now(), Machine: m.name})
+	isWanted := filter.Wants(&trace.Record{At: m.world.Now(), Machine: m.name})
+	if isWanted {
+		p.unfinished++
+	}
+	return isWanted
 }
 
 func (m *Machine) printValues(site, values string) {
@@ -178,10 +202,8 @@ func (m *Machine) printValues(site, values string) {
 	if p == nil { // an expression has blocked until a fork
 		return
 	}
-	if hide := m.world.trace.Hide; hide != nil {
-		values = hide(values)
-	}
+	p.unfinished--
 	p.printed[site] = true
 	at := trace.Record{At: m.world.Now(), Machine: m.name}
-	fmt.Fprintln(p.out, at.LineWith(words.OneLine(site+values)))
+	fmt.Fprintln(p.out, at.LineWith(words.OneLine(site+m.world.hide(values))))
 }

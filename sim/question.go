@@ -61,7 +61,7 @@ func (w *World) Ask(q Question) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	var answers []Answer
+	var whole Answer
 	for i, name := range names {
 		m := w.Machine(name)
 		if m == nil {
@@ -69,6 +69,9 @@ func (w *World) Ask(q Question) (Answer, error) {
 		}
 		if m.process == nil {
 			return Answer{}, fmt.Errorf("%s runs no program at %v; its status is %q", name, w.Now(), m.status)
+		}
+		if !m.begun {
+			return Answer{}, fmt.Errorf("the program on %s has not begun at %v; choose a later moment", name, w.Now())
 		}
 		var a Answer
 		if i < len(q.Stacks) {
@@ -79,15 +82,11 @@ func (w *World) Ask(q Question) (Answer, error) {
 		if err != nil {
 			return Answer{}, err
 		}
-		answers = append(answers, a)
-	}
-	var whole Answer
-	for i, a := range answers {
 		if i > 0 {
 			whole.Text += "\n"
 		}
-		whole.Text += a.Text
-		whole.Notes += a.Notes
+		whole.Text += w.hide(a.Text)
+		whole.Notes += w.hide(a.Notes)
 	}
 	return whole, nil
 }
@@ -115,7 +114,8 @@ func (m *Machine) request(text string) (a Answer, err error) {
 	defer func() { err = errors.Join(err, fork.Close()) }()
 	copied := fork.Machine(m.name)
 	copied.preempter.Stop()
-	copied.calls, copied.busy = machine.Interceptor{}, 0
+	copied.calls = machine.Interceptor{}
+	copied.busy = 0
 	if err := copied.SetSlowdown(0); err != nil {
 		return a, err
 	}
@@ -132,21 +132,25 @@ func (m *Machine) request(text string) (a Answer, err error) {
 	if err = request.Write(connection); err == nil {
 		response, err = http.ReadResponse(bufio.NewReader(connection), request)
 	}
-	if err != nil && copied.process == nil {
-		return a, fmt.Errorf("the program on %s ended at %v without an answer: %s", m.name, copied.exit.At,
-			cmp.Or(copied.exit.Reason, fmt.Sprint("exit code ", copied.exit.Code)))
-	} else if connection.isOverdue() {
-		return a, fmt.Errorf("%s did not answer within %v; its stacks may show what the handler waits for",
-			m.name, requestLasts)
-	} else if err != nil {
-		return a, fmt.Errorf("%s gave no answer in HTTP/1 at port %d: %w", m.name, server.Port(), err)
+	explain := func(err error) string {
+		if copied.process == nil {
+			return fmt.Sprintf("its program ended at %v: %s", copied.exit.At,
+				m.world.hide(cmp.Or(copied.exit.Reason, fmt.Sprint("exit code ", copied.exit.Code))))
+		}
+		if connection.isOverdue() {
+			return fmt.Sprintf("%v have passed; its stacks may show what the handler waits for", requestLasts)
+		}
+		return fmt.Sprintf("%s; the port must speak HTTP/1 without TLS", m.world.hide(err.Error()))
 	}
-	body, err := io.ReadAll(response.Body)
-	a.Text = string(body)
+	if err != nil {
+		return a, fmt.Errorf("%s did not answer: %s", m.name, explain(err))
+	}
 	a.Notes += fmt.Sprintf("%s answered %s after %v\n", m.name, words.OneLine(response.Status),
 		(fork.Now() - m.world.Now()).Round(time.Microsecond))
+	body, err := io.ReadAll(response.Body)
+	a.Text = string(body)
 	if err != nil {
-		a.Notes += fmt.Sprintf("the answer is incomplete: %v\n", err)
+		a.Notes += fmt.Sprintf("the answer is incomplete: %s\n", explain(err))
 	}
 	return a, nil
 }

@@ -180,9 +180,17 @@ func (w *World) reseed(seed uint64) {
 // SetOutput replaces Options.Output.
 func (w *World) SetOutput(output func(Line)) { w.options.Output = output }
 
-// SetHide sets a function that removes secrets from the trace and from Machine.LastWords; see trace.Recorder.Hide.
-// Forks do not inherit it.
+// SetHide sets a function that removes secrets from the trace, from Machine.LastWords, and from answers and
+// printed values; see trace.Recorder.Hide. Forks do not inherit it.
 func (w *World) SetHide(hide func(string) string) { w.trace.Hide = hide }
+
+// hide returns a text without the secrets of SetHide.
+func (w *World) hide(text string) string {
+	if w.trace.Hide == nil {
+		return text
+	}
+	return w.trace.Hide(text)
+}
 
 // SetTrace replaces Options.Trace and finishes the previous writer.
 func (w *World) SetTrace(writer *trace.Writer) error {

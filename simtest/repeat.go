@@ -46,7 +46,8 @@ func (s *session) repeat(exchange run.Folder) error {
 	plan, moved := adapt(s.outer.Context(), record, &given)
 	s.outer.Run(fmt.Sprintf("seed=%d", a.seed), func(t *testing.T) { // the test may use its name
 		e := &execution{TB: t, given: given, follow: plan.Follow, quiet: true, recording: request.Recording}
-		e.response.Moved, e.printer = moved, printer
+		e.response.Moved = moved
+		e.printer = printer
 		defer func() { // also after Fatal
 			if e.response.Unanswered != "" {
 				err = e.response.Write(exchange)

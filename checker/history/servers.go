@@ -27,6 +27,9 @@ func ServersOf(in Input) []Server {
 // the program of its client, which cannot record that.
 func serverEvents(in Input) (events []model.Record) {
 	stops := slices.DeleteFunc(WorkloadStops(in), func(s run.Injection) bool { return s.Kind == run.KindPause })
+	if load, _ := in.Load(); load.Variety.Probe == model.ProbeNone {
+		stops = nil // the events are the servers' own reports of their health, and a dead one makes none
+	}
 	listening := map[facts.InstanceID]model.Record{}
 	stopUntil := func(t time.Duration) {
 		for ; len(stops) > 0 && stops[0].At < t; stops = stops[1:] {

@@ -42,6 +42,7 @@ func markBlocks(source []byte, function string) []byte {
 
 // entrance is a place where a statement can be inserted, which then runs whenever the code at written is about to.
 type entrance struct {
+	// written is not set for the entrance before a loop.
 	written, at token.Pos
 	// end is set after an else. It is the end of the if statement that follows, and a block must enclose both.
 	end token.Pos
@@ -56,48 +57,74 @@ func (e entrance) insert(statement string) []edit {
 	return []edit{{e.at, e.at, statement}}
 }
 
-// entrances returns those of a file's statements, blocks and cases, in the order in which they are written.
+// entrances returns those of a file's statements, in the order in which they are written. What is written at the start
+// of a function, a loop, a case or an else stands for the start of its body.
 func entrances(file *ast.File) (all []entrance) {
-	add := func(opening token.Pos, statements []ast.Stmt) {
-		begins := true
-		for _, statement := range statements {
-			at := statement.Pos()
-			switch s := statement.(type) {
-			case *ast.CaseClause, *ast.CommClause:
-				return
-			case *ast.LabeledStmt:
-				if !endsBlock(s.Stmt) { // a goto leads here; the label of a loop must stay next to it
-					at = s.Stmt.Pos()
-					begins = true
-				}
-				statement = s.Stmt
-			}
-			if _, empty := statement.(*ast.EmptyStmt); !empty {
-				all = append(all, entrance{written: statement.Pos(), at: at, beginsBlock: begins})
-			}
-			begins = endsBlock(statement)
-		}
-		if len(statements) > 0 { // otherwise it may be the body of a switch
-			all = append(all, entrance{written: opening, at: opening + 1})
-		}
-	}
+	addBody := func(written, opening token.Pos) { all = append(all, entrance{written: written, at: opening + 1}) }
 	ast.Inspect(file, func(node ast.Node) bool {
 		switch n := node.(type) {
 		case *ast.BlockStmt:
-			add(n.Lbrace, n.List)
+			all = append(all, entrancesOf(n.List)...)
 		case *ast.CaseClause:
-			add(n.Colon, n.Body)
+			addBody(n.Pos(), n.Colon)
+			all = append(all, entrancesOf(n.Body)...)
 		case *ast.CommClause:
-			add(n.Colon, n.Body)
+			addBody(n.Pos(), n.Colon)
+			all = append(all, entrancesOf(n.Body)...)
+		case *ast.FuncDecl:
+			if n.Body != nil {
+				addBody(n.Pos(), n.Body.Lbrace)
+			}
+		case *ast.FuncLit:
+			addBody(n.Pos(), n.Body.Lbrace)
+		case *ast.ForStmt:
+			addBody(n.Pos(), n.Body.Lbrace)
+		case *ast.RangeStmt:
+			addBody(n.Pos(), n.Body.Lbrace)
 		case *ast.IfStmt:
-			if next, chained := n.Else.(*ast.IfStmt); chained {
+			switch next := n.Else.(type) {
+			case *ast.IfStmt:
 				all = append(all, entrance{written: next.Pos(), at: next.Pos(), end: next.End(), beginsBlock: true})
+			case *ast.BlockStmt:
+				addBody(next.Pos(), next.Lbrace)
 			}
 		}
 		return true
 	})
 	slices.SortStableFunc(all, func(a, b entrance) int { return cmp.Compare(a.written, b.written) })
 	return all
+}
+
+// entrancesOf returns the entrance of each statement of a list.
+func entrancesOf(statements []ast.Stmt) (all []entrance) {
+	begins := true
+	for _, statement := range statements {
+		at := statement.Pos()
+		if labeled, is := statement.(*ast.LabeledStmt); is {
+			statement = labeled.Stmt
+			if !isBreakable(statement) { // a goto leads here; the label of a break must stay next to its statement
+				at = statement.Pos()
+				begins = true
+			}
+		}
+		switch statement.(type) {
+		case *ast.CaseClause, *ast.CommClause, *ast.EmptyStmt:
+		case *ast.ForStmt, *ast.RangeStmt:
+			all = append(all, entrance{at: at, beginsBlock: begins})
+		default:
+			all = append(all, entrance{written: statement.Pos(), at: at, beginsBlock: begins})
+		}
+		begins = endsBlock(statement)
+	}
+	return all
+}
+
+func isBreakable(statement ast.Stmt) bool {
+	switch statement.(type) {
+	case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+		return true
+	}
+	return false
 }
 
 // endsBlock reports whether a statement contains other statements.

@@ -25,13 +25,16 @@ func f(n int, c chan int) int { // int {@
 			1)
 	}
 outer:
-	for range n { // @outer:
+	for range n { // range n {@
 		continue outer // @continue
 	}
 again:
-	n-- // @n--
+	if n--; n > 5 && // @if n--
+		n < 7 {
+	}
 	switch { // @switch
-	case n > 9: // 9:@
+	case n > 99: // 99:@
+	case n > 9: // > 9:@
 		goto again // @goto
 	}
 	select { // @select

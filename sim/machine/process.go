@@ -37,9 +37,9 @@ type Kernel struct {
 
 	// Print receives each output line without its newline. stream is 1, 2 or AssertionsStream.
 	Print func(stream int, line []byte)
-	// PrintValues receives what a guest.Print has evaluated. That is done only if IsPrinting is set and returns true.
+	// PrintValues receives what a guest.Print has evaluated. That is done only if BeginPrint is set and returns true.
 	PrintValues func(site, values string)
-	IsPrinting  func() bool
+	BeginPrint  func() bool
 
 	// Preempter, if not nil, orders delays of goroutines. Delayed receives each.
 	Preempter *Preempter

@@ -13,10 +13,15 @@ type Goroutine struct {
 	Leaked bool
 	// Still is true if it has not run since an earlier inspection found it.
 	Still bool
-	// Stack holds up to 64 frames, the innermost first. Creator is the go statement that started it.
-	Stack   []Frame
+	// Stack holds up to maxFrames frames, the innermost first. IsDeeper is true if it has reached that limit.
+	Stack    []Frame
+	IsDeeper bool
+	// Creator is the go statement that started it.
 	Creator Frame
 }
+
+// maxFrames is the length of stackPCs in guest/_library/runtime/sim_stacks.go.
+const maxFrames = 64
 
 // Inspection selects goroutines, in the encoding of guest/_library/runtime/sim_stacks.go.
 type Inspection uint64
@@ -64,7 +69,7 @@ func exportStackCalls(e exporter) {
 		last := len(stack) - 1
 		p.inspection.found = append(p.inspection.found, Goroutine{
 			Number: int64(a[0]), State: string(p.bytes(a[1], a[2])), Waited: time.Duration(a[3]),
-			Leaked: a[4] != 0, Still: a[5] != 0, Stack: stack[:last], Creator: stack[last],
+			Leaked: a[4] != 0, Still: a[5] != 0, Stack: stack[:last], IsDeeper: last == maxFrames, Creator: stack[last],
 		})
 		return 0
 	})
@@ -73,7 +78,7 @@ func exportStackCalls(e exporter) {
 		return 0
 	})
 	e.export("printing", "", "i", func(p *Process, _ arguments) uint64 {
-		if p.kernel.IsPrinting != nil && p.kernel.IsPrinting() {
+		if p.kernel.BeginPrint != nil && p.kernel.BeginPrint() {
 			return 1
 		}
 		return 0

@@ -75,7 +75,11 @@ type Comparison struct {
 func (c Comparison) Run(ctx context.Context) (string, error) {
 	original, keep := c.Original, c.Keep
 	before, err := runs.Read(original)
-	if err != nil || !simtestcore.Made(before) {
+	// Prints can show why programs did not start, which aborts a run.
+	asksAboutAbort := len(c.Prints.Lines) > 0 && before.Ending().Kind == run.Aborted
+	if err == nil && asksAboutAbort {
+		err = cmp.Or(CheckSimulated(before), original.Intact(before))
+	} else if err != nil || !simtestcore.Made(before) {
 		before, err = Read(original, "replay")
 	}
 	if err != nil {
@@ -86,6 +90,9 @@ func (c Comparison) Run(ctx context.Context) (string, error) {
 	}
 	if err := (runs.Moment{Duration: c.Prints.From}).Within("--from", before.Lasted); err != nil {
 		return "", fmt.Errorf("%s: %w", original, err)
+	}
+	if c.Prints.Folder, err = os.Getwd(); err != nil { // a Go test runs in another folder
+		return "", err
 	}
 	values := bufio.NewWriter(c.Stdout)
 	defer values.Flush()
@@ -200,7 +207,10 @@ func Repeat(
 	if err != nil {
 		return err
 	}
-	if _, err = running.End(ctx); before.Ending().Kind == run.Exited && errors.Is(err, execution.ErrDied) {
+	_, err = running.End(ctx)
+	diesAgain := before.Ending().Kind == run.Exited && errors.Is(err, execution.ErrDied)
+	abortsAgain := before.Ending().Kind == run.Aborted && ctx.Err() == nil
+	if diesAgain || abortsAgain { // the caller compares the runs
 		err = nil
 	}
 	return errors.Join(err, running.Stage().Close())
