@@ -212,7 +212,7 @@ bench-sweep: build/muster ## measure the overhead and scaling of sweeps, on Linu
 predicted := tools/bench/prediction
 REAL      ?= $(OUT)/prediction/real
 .PHONY: prediction
-prediction: build/muster ## compare --as-nacos with real Nacos; writes docs/reference/timings.md; reuses real runs (REAL=folder)
+prediction: build/muster ## compare --as-nacos with real Nacos; reuses real runs (REAL=folder)
 	$(slow_test) -run TestMeasured ./tools/bench
 	for file in $(predicted)/*.yaml; do for seed in 1 2; do \
 	  ls -d $(REAL)/$$(basename $$file .yaml)-live-nacos-*-seed$$seed 2>/dev/null || \

@@ -8,8 +8,7 @@ import (
 )
 
 // NacosSwitches returns the behaviours of Nacos 2.5 that Cluster.AsNacos makes muster's node imitate. Each is also a
-// name for Cluster.With, which sets that behaviour alone. docs/reference/timings.md says how well they predict a real
-// cluster.
+// name for Cluster.With, which sets that behaviour alone. docs/reference/timings.md has the limits of that imitation.
 func NacosSwitches() []string {
 	names := append(slices.Clone(firstSwitches), "openapi/versionTwoStaysLocal")
 	for _, d := range nacosDefects {

@@ -34,7 +34,7 @@ func (m *Machine) Goroutines() (_ []Goroutine, err error) {
 }
 
 // Stacks returns the machine's goroutines as in a stack trace of Go, with the time that each has waited. Those with the
-// same state and stack form one group.
+// same state and stack form one group. Groups that run only the standard library come last.
 func (m *Machine) Stacks() (string, error) {
 	all, err := m.Goroutines()
 	var keys []string
@@ -45,8 +45,13 @@ func (m *Machine) Stacks() (string, error) {
 			keys = append(keys, key)
 		}
 	}
+	isOfLibrary := func(key string) bool {
+		return !slices.ContainsFunc(groups[key][0].Stack, func(f Frame) bool { return !f.Standard() })
+	}
+	ofProgram := slices.DeleteFunc(slices.Clone(keys), isOfLibrary)
+	ofLibrary := slices.DeleteFunc(keys, func(key string) bool { return !isOfLibrary(key) })
 	var text strings.Builder
-	for _, key := range keys {
+	for _, key := range append(ofProgram, ofLibrary...) {
 		group, first := groups[key], groups[key][0]
 		fmt.Fprintf(&text, "\n%s: goroutine %d", m.name, first.Number)
 		if len(group) > 1 {

@@ -37,7 +37,7 @@ few seeds of far-leader, since it depends on the timing of a write. muster scena
 
 --as-nacos predicts a real Nacos cluster. muster's node elects leaders and recovers from cuts faster than Nacos on
 purpose; with this flag it behaves as Nacos does, and is judged like it. A release after "=", or in the image's
-tag of --settings, adds the known defects of that release. docs/reference/timings.md says how well that agrees.
+tag of --settings, adds the known defects of that release. docs/reference/timings.md has its limits.
 
 --settings reads the file that your server reads, such as application.properties or consul.hcl, or the compose file,
 Kubernetes manifest, Helm values, env file or systemd unit that starts it. It takes the settings for timing and limits,

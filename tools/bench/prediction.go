@@ -3,22 +3,19 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"strings"
 
 	"muster/checker"
 	"muster/checker/verdict"
 	"muster/internal/runner/runs"
-	"muster/model/markdown"
 	"muster/model/run"
 	"muster/scenarios"
 )
 
-// tableBegins marks the table in the page.
-const tableBegins = "<!-- written by make prediction -->\n"
-
-// prediction compares runs of real Nacos with runs of muster simulate --as-nacos, and writes the table of
-// docs/reference/timings.md. It ignores runs that were overloaded or ended early.
+// prediction compares runs of real Nacos with runs of muster simulate --as-nacos, and prints a table. It ignores
+// runs that were overloaded or ended early.
 func (b *bench) prediction(context.Context) error {
 	if len(b.arguments) == 0 {
 		return errors.New("needs folders with judged runs")
@@ -27,8 +24,8 @@ func (b *bench) prediction(context.Context) error {
 	if err != nil {
 		return err
 	}
-	text := predictionTable(all)
-	return markdown.Update("docs/reference/timings.md", tableBegins, func(string) string { return text })
+	_, err = fmt.Print(predictionTable(all))
+	return err
 }
 
 // readSides returns the runs of real Nacos and the simulated runs as Nacos below some folders, by scenario.
