@@ -101,7 +101,7 @@ func (s *subject) Shrink(ctx context.Context, observe func(diagnose.Run) bool) (
 	}
 	s.faults = countFaults(shrinker.Best.Case)
 	longer := shrinker.Best.Clone()
-	longer.Phases[0].Lasts += slack
+	longer.Phases[0].Lasts += max(slack, s.Margin(cases.Scenario(longer)))
 	if s.key(longer) != "" {
 		t, err := s.Try(ctx, longer)
 		observe(t.Result)

@@ -52,7 +52,7 @@ func (s *reduction) proven(ctx context.Context, smallest scenarios.Scenario) (sc
 // proof describes the run of a scenario, and the runs in which the property should hold.
 type proof struct {
 	lines []string
-	// fails is set if the first run has the failure. unproven counts the others in which the property does not hold.
+	// fails is set if the first run has the failure. unproven counts the signs that a fixed build would not pass.
 	fails    bool
 	unproven int
 	// onLastCommit is the run without the uncommitted edits, if it suggests that they are the cause.
@@ -68,6 +68,9 @@ func (s *reduction) prove(ctx context.Context, smallest scenarios.Scenario) (pro
 	}
 	again := r.simulate("THIS_FILE", "--seed", strconv.FormatUint(r.Run.Seed, 10))
 	p := proof{fails: o.Outcome == diagnose.Fails, lines: []string{again}}
+	if len(smallest.Plan) > 0 && smallest.Lasts < o.Symptom.T+r.Margin(smallest) { // no control would show that
+		p.unproven++
+	}
 	for _, text := range brief.Of(run.Run{}, []verdict.Verdict{o.verdict}).Texts() {
 		p.lines = append(p.lines, words.OneLine(text))
 	}

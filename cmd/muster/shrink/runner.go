@@ -178,6 +178,15 @@ func (o Observation) conclusion() verdict.Verdict {
 	return o.verdict
 }
 
+// Margin returns how long a scenario must continue after its failure shows, so that a fixed build can pass it. One
+// round of the observers can show that the nodes disagree, but it takes two whole rounds to show that they agree.
+func (r *Runner) Margin(s scenarios.Scenario) time.Duration {
+	if r.Property != verdict.Converged {
+		return 0
+	}
+	return 3 * s.Load.ObserveInterval
+}
+
 // Controls returns the case without each of the faults that are part of its load.
 func (*Runner) Controls(c Case) (controls []diagnose.Control[cases.Setup]) {
 	add := func(text string, remove func(*model.Load)) {
