@@ -7,26 +7,18 @@ import (
 
 	"muster/checker/history"
 	"muster/checker/verdict"
-	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
 	"muster/model"
 	"muster/model/run"
 	etcdserver "muster/registries/etcd"
 	"muster/scenarios"
-	"muster/sim/guest/release"
 )
 
 // etcd is etcd's server, in a static cluster. Settings are flags and environment variables.
-type etcd struct{}
+var etcd = &Kind{Release: releasesOf(etcdserver.Registry{}), Clients: "cmd/storeclients/etcd", Server: etcdServer}
 
-func (etcd) Release(version string) release.Release {
-	return programs.ReleasedServer(etcdserver.Registry{}.Facts(), version)
-}
-
-func (etcd) Clients() string { return "cmd/storeclients/etcd" }
-
-// Server names no version, so an affected and a fixed release get the same command line.
-func (etcd) Server(settings string) simulated.Server {
+// etcdServer names no version, so an affected and a fixed release get the same command line.
+func etcdServer(settings string) simulated.Server {
 	server := simulated.ServerOf(etcdserver.Registry{}, "")
 	for word := range strings.FieldsSeq(settings) {
 		if strings.HasPrefix(word, "ETCD_") {
@@ -84,7 +76,7 @@ func etcdEarlyAnswer() Finding {
 	return Finding{
 		Name: "etcd#14370", Source: etcdIssue(14370), fixedIn: []string{"v3.5.5"},
 		Lost: "the last acknowledged write, when a single-member cluster loses power",
-		Has:  Build{etcd{}, "v3.5.2", ""}, Fixed: Build{etcd{}, "v3.5.7", ""},
+		Has:  Build{etcd, "v3.5.2", ""}, Fixed: Build{etcd, "v3.5.7", ""},
 		Property: verdict.Stored, Symptom: "writes are gone",
 		matches: lostWrites,
 	}.in(s)
@@ -102,7 +94,7 @@ func etcdRevokedLeases() Finding {
 	return Finding{
 		Name: "etcd#15247", Source: etcdIssue(15247), fixedIn: []string{"v3.5.13"},
 		Lost: "the keys of live clients: a leader whose disk hung revokes leases that its successor has renewed",
-		Has:  Build{etcd{}, "v3.5.7", ""}, Fixed: Build{etcd{}, "v3.5.13", ""},
+		Has:  Build{etcd, "v3.5.7", ""}, Fixed: Build{etcd, "v3.5.13", ""},
 		Property: verdict.Leased, Symptom: "while they were renewed",
 		matches: causedBy(verdict.CauseMissing, verdict.CauseRefused),
 	}.in(s)
@@ -115,7 +107,7 @@ func etcdEarlyProgress() Finding {
 	return Finding{
 		Name: "etcd#15220", Source: etcdIssue(15220), fixedIn: []string{"v3.5.8"},
 		Lost: "watch events: a progress notification overtakes them",
-		Has:  Build{etcd{}, "v3.5.7", ""}, Fixed: Build{etcd{}, "v3.5.13", ""},
+		Has:  Build{etcd, "v3.5.7", ""}, Fixed: Build{etcd, "v3.5.13", ""},
 		Property: verdict.Watched, Symptom: "(bookmarkable)",
 		matches: breaks("bookmarkable"),
 	}.in(s)
@@ -135,7 +127,7 @@ func etcdRepeatedChanges() Finding {
 	return Finding{
 		Name: "etcd#15271", Source: etcdIssue(15271), fixedIn: []string{"v3.5.8"},
 		Lost: "event order: a watch goes back in time when its member catches up after a partition",
-		Has:  Build{etcd{}, "v3.5.7", often}, Fixed: Build{etcd{}, "v3.5.13", often},
+		Has:  Build{etcd, "v3.5.7", often}, Fixed: Build{etcd, "v3.5.13", often},
 		Property: verdict.Watched, Symptom: "(unique)",
 		matches: breaks("unique"),
 	}.in(s)
@@ -147,7 +139,7 @@ func etcdCompactedDeletion() Finding {
 	return Finding{
 		Name: "etcd#18089", Source: etcdIssue(18089), fixedIn: []string{"v3.5.16"}, needs: withCompaction,
 		Lost: "a delete event: a watch misses it if the history was compacted at that revision",
-		Has:  Build{etcd{}, "v3.5.13", ""}, Fixed: Build{etcd{}, "v3.6.2", ""},
+		Has:  Build{etcd, "v3.5.13", ""}, Fixed: Build{etcd, "v3.6.2", ""},
 		Property: verdict.Watched, Symptom: "misses a deletion at its start",
 		matches: breaks("resumable/missed-deletion"),
 	}.in(s)
@@ -169,7 +161,7 @@ func etcdOldChanges() Finding {
 	return Finding{
 		Name: "etcd#20221", Source: etcdIssue(20221), fixedIn: []string{"v3.5.22", "v3.6.2"},
 		Lost: "event order: a watch delivers changes that are older than its start revision",
-		Has:  Build{etcd{}, "v3.6.1", lagging}, Fixed: Build{etcd{}, "v3.6.2", lagging},
+		Has:  Build{etcd, "v3.6.1", lagging}, Fixed: Build{etcd, "v3.6.2", lagging},
 		Property: verdict.Watched, Symptom: "precedes the start revision",
 		matches: breaks("resumable/too-old"),
 	}.in(s)
@@ -185,7 +177,7 @@ func etcdLowerRevision() Finding {
 	return Finding{
 		Name: "etcd#17780", Source: etcdIssue(17780), fixedIn: []string{"v3.5.14"}, needs: withCompaction,
 		Lost: "a revision: it is used twice if a member is killed while it compacts the latest deletion",
-		Has:  Build{etcd{}, "v3.5.12", smallBatches}, Fixed: Build{etcd{}, "v3.5.30", smallBatches},
+		Has:  Build{etcd, "v3.5.12", smallBatches}, Fixed: Build{etcd, "v3.5.30", smallBatches},
 		Property: verdict.Stored, Symptom: "the store had already used",
 		matches: causedBy(verdict.CauseWrongRevision),
 	}.in(s)
@@ -210,7 +202,7 @@ func etcdRepeatedRead() Finding {
 	return Finding{
 		Name: "etcd#20418", Source: etcdIssue(20418), fixedIn: []string{"v3.5.28", "v3.6.9"},
 		Lost: "read freshness: a paused leader serves a stale linearizable read after its successor's writes",
-		Has:  Build{etcd{}, "v3.5.12", ""}, Fixed: Build{etcd{}, "v3.5.30", ""},
+		Has:  Build{etcd, "v3.5.12", ""}, Fixed: Build{etcd, "v3.5.30", ""},
 		Property: verdict.KeysLinearizable, Symptom: "any valid sequential order",
 		matches: causedBy(verdict.CauseNoOrder),
 	}.in(s)
@@ -230,7 +222,7 @@ func etcdSlowWatch() Finding {
 	return Finding{
 		Name: "etcd#17529", Source: etcdIssue(17529), fixedIn: []string{"v3.5.13"}, needs: withCompaction,
 		Lost: "watch events: a watch that is slow while the history is compacted skips them, without an error",
-		Has:  Build{etcd{}, "v3.5.12", ""}, Fixed: Build{etcd{}, "v3.5.30", ""},
+		Has:  Build{etcd, "v3.5.12", ""}, Fixed: Build{etcd, "v3.5.30", ""},
 		Property: verdict.Watched, Symptom: "is skipped (reliable)",
 		matches: breaks("reliable/skipped"),
 	}.in(s)
@@ -247,7 +239,7 @@ func etcdEarlyIndex() Finding {
 	return Finding{
 		Name: "etcd#13766", Source: etcdIssue(13766), fixedIn: []string{"v3.5.3"},
 		Lost: "a write, on one member: it is killed after it has saved the index of an entry, but not the entry",
-		Has:  Build{etcd{}, "v3.5.2", ""}, Fixed: Build{etcd{}, "v3.5.12", ""},
+		Has:  Build{etcd, "v3.5.2", ""}, Fixed: Build{etcd, "v3.5.12", ""},
 		Property: verdict.Alike, Symptom: "revision, in", // they differ at one revision, or from the writes up to it
 		matches: causedBy(verdict.CauseDiverged, verdict.CauseWrongData),
 	}.in(s)
@@ -262,7 +254,7 @@ func etcdMissingPrevious() Finding {
 	return Finding{
 		Name: "etcd#prev-kv", Source: "https://pkg.go.dev/go.etcd.io/etcd/client/v3#WithPrevKV",
 		Lost:     "previous values: the first events of a new watch lack them, although nothing was compacted",
-		Has:      Build{etcd{}, "v3.7.4", ""},
+		Has:      Build{etcd, "v3.7.4", ""},
 		Property: verdict.Watched, Symptom: "(previous)",
 		matches: breaks("previous"), needs: withFault(run.KindPreempt, run.KindDelay),
 	}.in(s)
@@ -275,7 +267,7 @@ func etcdPartialTransaction() Finding {
 		Name: "etcd#18667", Source: etcdIssue(18667), fixedIn: []string{"v3.7.0-rc.0"},
 		Lost: "identical replicas: one member refuses a transaction that reads a compacted revision, and the others " +
 			"apply it",
-		Has: Build{etcd{}, "v3.5.7", ""}, Fixed: Build{etcd{}, "v3.7.4", ""},
+		Has: Build{etcd, "v3.5.7", ""}, Fixed: Build{etcd, "v3.7.4", ""},
 		Property: verdict.Alike, Symptom: "revision, in",
 		matches: causedBy(verdict.CauseDiverged, verdict.CauseWrongData),
 		needs:   func(s scenarios.Scenario) bool { return withCompaction(s) && s.Load.StoreFeatures.PastReads },
@@ -292,7 +284,7 @@ func etcdUnsyncedFolders() Finding {
 	return Finding{
 		Name: "etcd#folders", Source: "https://man7.org/linux/man-pages/man2/fsync.2.html",
 		Lost:     "all writes, on the strict disk only: a member never syncs its data folder",
-		Has:      Build{etcd{}, "v3.7.4", ""},
+		Has:      Build{etcd, "v3.7.4", ""},
 		Property: verdict.Stored, Symptom: "writes are gone",
 		matches: lostWrites, needs: func(s scenarios.Scenario) bool { return s.Cluster.UnsyncedStart },
 	}.in(s)
@@ -310,7 +302,7 @@ func etcdSlowRejoin() Finding {
 		Name: "etcd#rejoin", Source: "https://github.com/etcd-io/etcd/pull/1770",
 		fixedIn: []string{"v3.5.37", "v3.6.18", "v3.7.5"},
 		Lost:    "a member: after a partition it stays behind until TCP retransmits, for up to as long again",
-		Has:     Build{etcd{}, "v3.6.16", ""}, Fixed: Build{etcd{}, "v3.6.18", ""},
+		Has:     Build{etcd, "v3.6.16", ""}, Fixed: Build{etcd, "v3.6.18", ""},
 		Property: verdict.Alike, Symptom: "behind",
 		matches: causedBy(verdict.CauseStale), needs: withFault(run.KindIsolate, run.KindPartition, run.KindCut),
 	}.in(s)

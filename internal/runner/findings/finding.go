@@ -11,10 +11,12 @@ import (
 	"strings"
 
 	"muster/checker/verdict"
+	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
 	"muster/model/run"
 	"muster/model/seeded"
 	"muster/model/words"
+	"muster/registries"
 	"muster/scenarios"
 	"muster/sim/guest"
 	"muster/sim/guest/release"
@@ -84,20 +86,25 @@ func holding(properties ...verdict.Property) scenarios.Expect {
 
 // Build is a release of a server with a particular configuration.
 type Build struct {
-	Kind    Kind
+	Kind    *Kind
 	Version string
 	// Settings is configuration beyond what a cluster needs; empty for the defaults.
 	Settings string
 }
 
 // Kind is a server that muster can start.
-type Kind interface {
+type Kind struct {
 	// Release returns where a version comes from.
-	Release(version string) release.Release
-	// Clients returns the main package, in muster's source tree, that runs the server's clients.
-	Clients() string
+	Release func(version string) release.Release
+	// Clients is the main package, in muster's source tree, that runs the server's clients.
+	Clients string
 	// Server returns how the nodes of a cluster start.
-	Server(settings string) simulated.Server
+	Server func(settings string) simulated.Server
+}
+
+// releasesOf returns the Kind.Release of a registry's server.
+func releasesOf(registry registries.Registry) func(string) release.Release {
+	return func(version string) release.Release { return programs.ReleasedServer(registry.Facts(), version) }
 }
 
 // String returns "nats-server v2.12.3 with sync_interval: always".
@@ -207,7 +214,7 @@ func (f Finding) Programs(
 	if err != nil {
 		return nil, err
 	}
-	pack := "./" + build.Kind.Clients()
+	pack := "./" + build.Kind.Clients
 	clients, err := guest.Build(ctx, guest.Options{Package: pack, Dir: root, Cache: cache, Notes: notes})
 	if err != nil {
 		return nil, err
@@ -221,7 +228,7 @@ func (f Finding) Programs(
 func (f Finding) Server(build Build) simulated.Server {
 	server := build.Kind.Server(build.Settings)
 	// A known bug is shown as users met it. etcd's own checks would turn some into panics.
-	if _, isEtcd := build.Kind.(etcd); isEtcd && !f.IsBug() {
+	if build.Kind == etcd && !f.IsBug() {
 		server.Env = append(server.Env, etcdVerifies)
 	}
 	server.Flags = append(f.Flags(build), f.preempting.Flags()...)

@@ -20,7 +20,7 @@ func TestFindings(t *testing.T) {
 			require.NoError(t, f.Scenario.Validate())
 			require.NotEmpty(t, f.Symptom)
 			require.NotEqual(t, f.Has, f.Fixed)
-			require.DirExists(t, "../../../"+f.Has.Kind.Clients())
+			require.DirExists(t, "../../../"+f.Has.Kind.Clients)
 			require.Equal(t, verdict.Holds, f.Drawn(1).Expect[f.Property])
 			for _, name := range []string{f.Name, f.Scenario.Name} {
 				found, err := findings.Find(name)

@@ -15,15 +15,13 @@ import (
 )
 
 // nats is nats-server with JetStream, in a cluster. Settings go into the jetstream block of its configuration.
-type nats struct{}
+var nats = &Kind{Release: natsRelease, Clients: "cmd/storeclients/nats", Server: natsServer}
 
-func (nats) Release(version string) release.Release {
+func natsRelease(version string) release.Release {
 	return release.Release{Module: natsserver.Registry{}.Facts().Guest.Module, Version: version}
 }
 
-func (nats) Clients() string { return "cmd/storeclients/nats" }
-
-func (nats) Server(settings string) simulated.Server {
+func natsServer(settings string) simulated.Server {
 	server := simulated.ServerOf(natsserver.With(settings), "")
 	server.Scheme = "nats"
 	server.Weaknesses = &run.Weaknesses{Always: []string{string(verdict.FailedDiskCall)}}
@@ -70,7 +68,7 @@ func natsPowerCut() Finding {
 	return Finding{
 		Name: "nats#7564", Source: natsIssue(7564),
 		Lost: "acknowledged messages, and usually their stream, when all servers lose power at once",
-		Has:  Build{nats{}, "v2.12.3", ""}, Fixed: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
+		Has:  Build{nats, "v2.12.3", ""}, Fixed: Build{nats, "v2.12.3", natsserver.SyncAlways},
 		Property: verdict.Stored, Symptom: "writes are gone",
 		matches: lostWrites,
 	}.in(s)
@@ -92,7 +90,7 @@ func natsSplitBrain() Finding {
 	return Finding{
 		Name: "nats#7567", Source: natsIssue(7567),
 		Lost: "acknowledged messages, permanently on some servers, when one loses power and others pause",
-		Has:  Build{nats{}, "v2.12.3", ""}, Fixed: Build{nats{}, "v2.12.3", natsserver.SyncAlways},
+		Has:  Build{nats, "v2.12.3", ""}, Fixed: Build{nats, "v2.12.3", natsserver.SyncAlways},
 		Property: verdict.Stored, Symptom: "replicas have diverged",
 		matches: causedBy(verdict.CauseDiverged),
 	}.in(s)
@@ -111,7 +109,7 @@ func natsOldValues() Finding {
 	return Finding{
 		Name: "nats#4351", Source: natsIssue(4351),
 		Lost: "read freshness: reads return stale values after a rolling restart",
-		Has:  Build{nats{}, "v2.9.20", ""}, Fixed: Build{nats{}, "v2.12.3", ""},
+		Has:  Build{nats, "v2.9.20", ""}, Fixed: Build{nats, "v2.12.3", ""},
 		Property: verdict.Fresh, Symptom: "reads are stale",
 		matches: causedBy(verdict.CauseStale),
 	}.in(s)
@@ -133,7 +131,7 @@ func natsKilled() Finding {
 	return Finding{
 		Name: "nats#4174", Source: natsIssue(4174),
 		Lost: "acknowledged messages, permanently on some servers, after servers are isolated and killed",
-		Has:  Build{nats{}, "v2.9.17", ""}, Fixed: Build{nats{}, "v2.12.3", ""},
+		Has:  Build{nats, "v2.9.17", ""}, Fixed: Build{nats, "v2.12.3", ""},
 		Property: verdict.Stored, Symptom: "replicas have diverged",
 		matches: causedBy(verdict.CauseDiverged),
 	}.in(s)
@@ -149,7 +147,7 @@ func natsNestedLock() Finding {
 	return Finding{
 		Name: "nats#7458", Source: "https://github.com/nats-io/nats-server/pull/7458",
 		Lost: "a stream: it deadlocks if a write arrives during a batched direct get",
-		Has:  Build{nats{}, "v2.12.1", ""}, Fixed: Build{nats{}, "v2.12.10", ""},
+		Has:  Build{nats, "v2.12.1", ""}, Fixed: Build{nats, "v2.12.10", ""},
 		Property: verdict.Unblocked, Symptom: "getDirectRequest",
 	}.in(s)
 }
@@ -166,7 +164,7 @@ func natsLostInterest() Finding {
 	return Finding{
 		Name: "nats#8233", Source: natsIssue(8233),
 		Lost: "a subscription: other servers forget it if another to the same subject ends at that moment",
-		Has:  Build{nats{}, "v2.12.1", ""}, Fixed: Build{nats{}, "v2.12.10", ""},
+		Has:  Build{nats, "v2.12.1", ""}, Fixed: Build{nats, "v2.12.10", ""},
 		Property: verdict.Stored, Symptom: "missing at some nodes but not at others",
 		matches: causedBy(verdict.CauseDiverged),
 	}.in(s)
@@ -187,7 +185,7 @@ func natsPurgedMessage() Finding {
 	return Finding{
 		Name: "nats#8400", Source: "https://github.com/nats-io/nats-server/pull/8400",
 		Lost: "an acknowledged message: it is purged if it arrives while its empty stream is compacted",
-		Has:  Build{nats{}, "v2.12.10", ""}, Fixed: Build{nats{}, "v2.15.3", ""},
+		Has:  Build{nats, "v2.12.10", ""}, Fixed: Build{nats, "v2.15.3", ""},
 		Property: verdict.Stored, Symptom: "writes are gone",
 		matches: lostWrites,
 	}.in(s)

@@ -13,21 +13,19 @@ import (
 )
 
 // raft is the library hashicorp/raft, inside a small key-value store. Settings are members of a JSON object.
-type raft struct{}
+var raft = &Kind{Release: raftRelease, Clients: "cmd/storeclients/raft", Server: raftServer}
 
 //go:embed _raftkv/main.go
 var raftStore string
 
-func (raft) Release(version string) release.Release {
+func raftRelease(version string) release.Release {
 	return release.Release{
 		Module: "github.com/hashicorp/raft", Version: version,
 		Main: raftStore, Imports: "github.com/hashicorp/raft-boltdb/v2@v2.2.2 go.etcd.io/bbolt@v1.4.3",
 	}
 }
 
-func (raft) Clients() string { return "cmd/storeclients/raft" }
-
-func (raft) Server(settings string) simulated.Server {
+func raftServer(settings string) simulated.Server {
 	return simulated.Server{
 		Port: 8080, Scheme: "http",
 		Checksummed: "snapshots/", // the log is in bbolt, which has no checksums of its data
@@ -72,7 +70,7 @@ func raftHoleInLog() Finding {
 	return Finding{
 		Name: "raft#429", Source: "https://github.com/hashicorp/raft/issues/429",
 		Lost: "a member: a failed write leaves a hole in its log, and it panics at its next start",
-		Has:  Build{raft{}, "v1.2.0", ""}, Fixed: Build{raft{}, "v1.3.0", ""},
+		Has:  Build{raft, "v1.2.0", ""}, Fixed: Build{raft, "v1.3.0", ""},
 		Property: verdict.Running, Symptom: "panic: log not found",
 	}.in(s)
 }
@@ -88,7 +86,7 @@ func raftStuckPipeline() Finding {
 	return Finding{
 		Name: "raft#612", Source: "https://github.com/hashicorp/raft/issues/612",
 		Lost: "a replica: after a failed write, a follower receives heartbeats but no more entries",
-		Has:  Build{raft{}, "v1.7.3", ""}, Fixed: Build{raft{}, "v1.7.3", noPipeline},
+		Has:  Build{raft, "v1.7.3", ""}, Fixed: Build{raft, "v1.7.3", noPipeline},
 		Property: verdict.Alike, Symptom: "has not caught up",
 		matches: causedBy(verdict.CauseStale),
 	}.in(s)
@@ -119,7 +117,7 @@ func raftEndlessSnapshot() Finding {
 	return Finding{
 		Name: "raft#697", Source: "https://github.com/hashicorp/raft/issues/697",
 		Lost: "a replica: a follower whose log is longer than the leader's snapshot installs that snapshot for ever",
-		Has:  Build{raft{}, "v1.7.3", settings}, Property: verdict.Alike, Symptom: "has not caught up",
+		Has:  Build{raft, "v1.7.3", settings}, Property: verdict.Alike, Symptom: "has not caught up",
 		matches: causedBy(verdict.CauseStale),
 	}.in(s)
 }
@@ -145,7 +143,7 @@ func raftBorrowedTerm() Finding {
 	return Finding{
 		Name: "raft#695", Source: "https://github.com/hashicorp/raft/issues/695",
 		Lost: "identical replicas: a former leader appends an entry in its successor's term, and applies it",
-		Has:  Build{raft{}, "v1.7.3", settings}, Fixed: Build{raft{}, "v1.7.3", settings + `, "NoFastPath": true`},
+		Has:  Build{raft, "v1.7.3", settings}, Fixed: Build{raft, "v1.7.3", settings + `, "NoFastPath": true`},
 		Property: verdict.Alike, Symptom: "replicas differ at the same revision",
 		matches: causedBy(verdict.CauseDiverged),
 	}.in(s)

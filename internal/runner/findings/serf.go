@@ -5,25 +5,20 @@ import (
 	"time"
 
 	"muster/checker/verdict"
-	"muster/internal/runner/simulated"
 	"muster/scenarios"
 	"muster/sim/guest/release"
 )
 
 // serf is the library hashicorp/serf, with memberlist, inside a small agent. Settings are members of a JSON object.
-type serf struct{}
+// The agent speaks the protocol of raftkv.
+var serf = &Kind{Release: serfRelease, Clients: raft.Clients, Server: raft.Server}
 
 //go:embed _serftags/main.go
 var serfAgent string
 
-func (serf) Release(version string) release.Release {
+func serfRelease(version string) release.Release {
 	return release.Release{Module: "github.com/hashicorp/serf", Version: version, Main: serfAgent}
 }
-
-// Clients returns the clients of raftkv, because the agent speaks the same protocol.
-func (serf) Clients() string { return raft{}.Clients() }
-
-func (serf) Server(settings string) simulated.Server { return raft{}.Server(settings) }
 
 // tagging returns a scenario in which clients set the members' tags until stop. Serf guarantees no convergence time, so
 // the bound allows ten rounds of its full state sync and its reconnects, which happen every 30 s.
@@ -56,7 +51,7 @@ func serfStuckLeaving() Finding {
 	return Finding{
 		Name: "serf#662", Source: "https://github.com/hashicorp/serf/issues/662",
 		Lost: "a live member: after it leaves and returns, others list it as leaving for ever",
-		Has:  Build{serf{}, "v0.11.0", ""}, Property: verdict.Stored, Symptom: "replicas have diverged",
+		Has:  Build{serf, "v0.11.0", ""}, Property: verdict.Stored, Symptom: "replicas have diverged",
 		matches: causedBy(verdict.CauseDiverged),
 	}.in(s)
 }

@@ -62,7 +62,7 @@ func natsAsStore() Finding {
 	facts := natsserver.Registry{}.Facts()
 	return Finding{
 		Name: "nats-store", Source: "https://docs.nats.io/nats-concepts/jetstream",
-		Has: Build{nats{}, "v" + facts.Versions[0], natsserver.SyncAlways}, ownsStorage: true,
+		Has: Build{nats, "v" + facts.Versions[0], natsserver.SyncAlways}, ownsStorage: true,
 	}.withFeatures(*facts.Store)
 }
 
@@ -72,14 +72,14 @@ func etcdAsStore() Finding {
 	const snapshots = "ETCD_SNAPSHOT_COUNT=20 ETCD_SNAPSHOT_CATCHUP_ENTRIES=5"
 	return Finding{
 		Name: "etcd-store", Source: "https://etcd.io/docs/v3.6/learning/api_guarantees/",
-		Has: Build{etcd{}, "v" + facts.Versions[0], snapshots}, ownsStorage: true,
+		Has: Build{etcd, "v" + facts.Versions[0], snapshots}, ownsStorage: true,
 	}.withFeatures(*facts.Store)
 }
 
 func raftAsStore() Finding {
 	return Finding{
 		Name: "raft", Source: "https://pkg.go.dev/github.com/hashicorp/raft",
-		Has: Build{raft{}, "v1.7.3", noPipeline + ", " + frequentSnapshots},
+		Has: Build{raft, "v1.7.3", noPipeline + ", " + frequentSnapshots},
 	}.withFeatures(store.Features{
 		Linearizable: true, Inspects: true, Transfers: true, RemovesFrom: 3, Checksums: true,
 		WarmUp: 3 * time.Second, Converge: 40 * time.Second, ObserveInterval: 4 * time.Second,
@@ -93,14 +93,14 @@ func consulAsStore() Finding {
 		`raft_snapshot_threshold = 50 raft_snapshot_interval = "5s"`
 	return Finding{
 		Name: "consul-store", Source: "https://developer.hashicorp.com/consul/api-docs/features/consistency",
-		Has: Build{consul{}, "v" + facts.Versions[0], settings}, ownsStorage: true,
+		Has: Build{consul, "v" + facts.Versions[0], settings}, ownsStorage: true,
 	}.withFeatures(*facts.Store)
 }
 
 func serfAsStore() Finding {
 	return Finding{
 		Name: "serf", Source: "https://github.com/hashicorp/serf/blob/master/docs/internals/gossip.html.markdown",
-		Has: Build{serf{}, "v0.11.0", ""}, leaderless: true,
+		Has: Build{serf, "v0.11.0", ""}, leaderless: true,
 	}.drawing(func(random *rand.Rand) scenarios.Scenario {
 		s := tagging("", seeded.Pick(random, time.Minute, 4*time.Minute))
 		s.Cluster.Nodes = seeded.Pick(random, 3, 3, 5)
