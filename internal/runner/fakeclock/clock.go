@@ -26,7 +26,7 @@ func nanotime() int64
 // Clock is the clock of one machine. It outlasts the machine's processes. It is not safe for concurrent use.
 type Clock struct {
 	state
-	display display
+	display
 	// wasWrong is set if the clock has been wrong since the last reset.
 	wasWrong bool
 }
@@ -48,28 +48,23 @@ type strobe struct {
 
 // display passes a state on to the processes of a machine.
 type display interface {
-	// environment returns the variables with which a process takes its time from the display.
-	environment() []string
+	// Environment returns the variables that give a process this clock, as NAME=value.
+	Environment() []string
 	// change calls edit with a reading of nanotime, and shows the state from that moment on.
 	change(s *state, edit func(now int64) error) error
 	// refresh must be called regularly, if the display cannot follow the state by itself.
 	refresh(s *state) error
-	// isRead reports whether processes take their time from the display.
-	isRead() bool
-	close() error
+	// IsRead reports whether the machine's program has this clock. For a Go program it is false until one that [Build]
+	// has built has started.
+	IsRead() bool
+	// Close releases the clock. It leaves the file.
+	Close() error
 }
 
 func newClock(d display) (*Clock, error) {
 	c := &Clock{state: state{model: clock.New(0), origin: nanotime()}, display: d}
 	return c, d.change(&c.state, func(int64) error { return nil })
 }
-
-// Environment returns the variables that give a process this clock, as NAME=value.
-func (c *Clock) Environment() []string { return c.display.environment() }
-
-// IsRead reports whether the machine's program has this clock. For a Go program it is false until one that [Build] has
-// built has started.
-func (c *Clock) IsRead() bool { return c.display.isRead() }
 
 // Inject applies a clock fault, or a reset.
 func (c *Clock) Inject(kind run.Kind, p scenarios.Parameters) error {
@@ -108,9 +103,7 @@ func (s *state) apply(hostNow int64, kind run.Kind, p scenarios.Parameters) erro
 }
 
 // Skew returns how far the wall clock is ahead of the host's.
-func (c *Clock) Skew() time.Duration { return c.skew() }
-
-func (s *state) skew() time.Duration { return s.model.Skew(nanotime() - s.origin) }
+func (s *state) Skew() time.Duration { return s.model.Skew(nanotime() - s.origin) }
 
 // WasWrong reports whether the wall clock has differed from the host's since the last reset.
 func (c *Clock) WasWrong() bool { return c.wasWrong || c.Skew() != 0 }
@@ -120,6 +113,3 @@ const RefreshEvery = 50 * time.Millisecond
 
 // Refresh keeps the clock of a Java program up to date.
 func (c *Clock) Refresh() error { return c.display.refresh(&c.state) }
-
-// Close releases the clock. It leaves the file.
-func (c *Clock) Close() error { return c.display.close() }

@@ -30,7 +30,7 @@ type fakeTime struct {
 	written time.Duration
 }
 
-func (f *fakeTime) environment() []string {
+func (f *fakeTime) Environment() []string {
 	return []string{
 		"LD_PRELOAD=" + f.library, "FAKETIME_TIMESTAMP_FILE=" + f.file, "FAKETIME_NO_CACHE=1",
 		"FAKETIME_DONT_FAKE_MONOTONIC=1",
@@ -42,11 +42,11 @@ func (f *fakeTime) change(s *state, edit func(now int64) error) error {
 	if err := edit(nanotime()); err != nil {
 		return err
 	}
-	return f.write(s.skew())
+	return f.write(s.Skew())
 }
 
 func (f *fakeTime) refresh(s *state) error {
-	if skew := s.skew(); skew != f.written {
+	if skew := s.Skew(); skew != f.written {
 		return f.write(skew)
 	}
 	return nil
@@ -61,5 +61,5 @@ func (f *fakeTime) write(skew time.Duration) error {
 	return os.Rename(draft, f.file)
 }
 
-func (*fakeTime) isRead() bool { return true }
-func (*fakeTime) close() error { return nil }
+func (*fakeTime) IsRead() bool { return true }
+func (*fakeTime) Close() error { return nil }

@@ -61,7 +61,7 @@ func ForGo(file string) (*Clock, error) {
 	})
 }
 
-func (p *shared) environment() []string { return []string{fileVariable + "=" + p.file} }
+func (p *shared) Environment() []string { return []string{fileVariable + "=" + p.file} }
 
 // change reads the time only after it has stopped the readers. Otherwise one could still use the old rate for a later
 // moment, and its monotonic clock would then go back.
@@ -92,5 +92,5 @@ func (p *shared) change(s *state, edit func(now int64) error) error {
 }
 
 func (*shared) refresh(*state) error { return nil }
-func (p *shared) isRead() bool       { return p.readers.Load() > 0 }
-func (p *shared) close() error       { return syscall.Munmap(p.memory) }
+func (p *shared) IsRead() bool       { return p.readers.Load() > 0 }
+func (p *shared) Close() error       { return syscall.Munmap(p.memory) }
