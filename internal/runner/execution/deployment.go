@@ -144,25 +144,20 @@ func (d Deployment) ObserverArguments(machines []run.Machine) []string {
 	}
 	text, _ := json.Marshal(observed) // it cannot fail for strings
 	arguments := []string{"--applications", string(text)}
-	var consumers []string
+	var consumers, providers []string
 	for _, m := range machines {
-		if m.Role == run.RoleConsumer {
+		switch m.Role {
+		case run.RoleConsumer:
 			consumers = append(consumers, m.Name+"=http://"+m.Address)
+		case run.RoleProvider:
+			providers = append(providers, m.Name+"="+m.Address)
 		}
 	}
 	if len(consumers) > 0 && d.callsConsumers() {
 		arguments = append(arguments, "--consumers", strings.Join(consumers, ","))
 	}
-	if a.Request != nil {
-		var providers []string
-		for _, m := range machines {
-			if m.Role == run.RoleProvider {
-				providers = append(providers, m.Name+"="+m.Address)
-			}
-		}
-		if len(providers) > 0 {
-			arguments = append(arguments, "--providers", strings.Join(providers, ","))
-		}
+	if len(providers) > 0 && a.Request != nil {
+		arguments = append(arguments, "--providers", strings.Join(providers, ","))
 	}
 	return arguments
 }

@@ -224,9 +224,7 @@ var ErrDied = errors.New("no fault explains it")
 
 // died returns an error if a node or an application exited unexpectedly, or a workload failed.
 func (e *Execution) died() error {
-	exits := e.recorder.ended()
-	for ; e.seen < len(exits); e.seen++ {
-		exited := exits[e.seen]
+	for _, exited := range e.recorder.ended() {
 		isItsWorkload := func(m run.Machine) bool { return m.Name == exited.machine && m.Role == roleWorkload }
 		if exited.orderly && slices.ContainsFunc(e.run.Machines, isItsWorkload) {
 			continue

@@ -44,8 +44,6 @@ type Execution struct {
 	// unsavedSteps counts the last steps that plan.json lacks, which was written at savedAt.
 	unsavedSteps int
 	savedAt      time.Duration
-	// seen counts the program exits already checked.
-	seen int
 	// flapping holds the intermittent cuts in force.
 	flapping []flapping
 	// progress is used only in a run with applications.
@@ -233,7 +231,7 @@ func (e *Execution) fork(resolved scenarios.Resolved, folder run.Folder) (*Execu
 	if err != nil {
 		return nil, err
 	}
-	f.run.Machines, f.seen, f.flapping = slices.Clone(e.run.Machines), e.seen, slices.Clone(e.flapping)
+	f.run.Machines, f.flapping = slices.Clone(e.run.Machines), slices.Clone(e.flapping)
 	f.plan.Injections, f.progress = slices.Clone(e.plan.Injections), e.progress
 	f.run.ApplicationBlockage, f.run.Changes = e.run.ApplicationBlockage, e.run.Changes
 	for i := range f.plan.Injections {

@@ -19,15 +19,7 @@ import (
 //	           ^-------------------------- run.EventOperation ---------------------'
 
 // valueOf returns the weight or the threshold, or 0.
-func valueOf(p scenarios.Parameters) float64 {
-	switch {
-	case p.Weight != nil:
-		return *p.Weight
-	case p.Threshold != nil:
-		return *p.Threshold
-	}
-	return 0
-}
+func valueOf(p scenarios.Parameters) float64 { return *cmp.Or(p.Weight, p.Threshold, new(0.0)) }
 
 // OperationsFile returns the content of the file from which the clients read the operations among some injections.
 func OperationsFile(injections []Injection) string {

@@ -22,7 +22,7 @@ import (
 // Recorder stores a stage's output and tracks what is needed to resolve roles. It is safe for concurrent use.
 type Recorder struct {
 	mutex sync.Mutex
-	// clients holds the sorted names of the clients seen so far, by workload machine.
+	// clients holds the sorted names of the clients seen so far, by workload machine. Forks share its slices.
 	clients map[string][]string
 	roster  *roster
 	watched applicationWatch
@@ -87,15 +87,11 @@ func (r *Recorder) fork(folder run.Folder, header model.Header) (*Recorder, erro
 	if err != nil {
 		return nil, err
 	}
-	f := &Recorder{
-		clients: map[string][]string{}, output: copied, recorded: r.recorded,
+	return &Recorder{
+		clients: maps.Clone(r.clients), output: copied, recorded: r.recorded,
 		roster: r.roster.clone(seeding{header.Seed, header.Scenario}), exits: slices.Clone(r.exits),
 		watched: r.watched.clone(), hidden: r.hidden, secrets: r.secrets, knownTexts: r.knownTexts,
-	}
-	for machine, names := range r.clients {
-		f.clients[machine] = slices.Clone(names)
-	}
-	return f, nil
+	}, nil
 }
 
 // keep stores the roles and line counts in a checkpoint. The recorder must have a folder.
@@ -135,7 +131,7 @@ func (r *Recorder) Printed(machine string, line run.LogLine) {
 			}
 			r.roster.recorded(record)
 			if at, known := slices.BinarySearch(r.clients[machine], record.Client); !known {
-				r.clients[machine] = slices.Insert(r.clients[machine], at, record.Client)
+				r.clients[machine] = slices.Insert(slices.Clip(r.clients[machine]), at, record.Client)
 			}
 			if record, belongs := r.watched.observed(record, r.roster.serves); belongs {
 				r.record(record)
@@ -259,7 +255,7 @@ func (r *Recorder) Exited(ended history.Exit, orderly bool) {
 
 // parseRecord parses a workload's line as a history record.
 func (r *Recorder) parseRecord(text string) (model.Record, bool) {
-	if len(text) == 0 || text[0] != '{' {
+	if !strings.HasPrefix(text, "{") {
 		return model.Record{}, false
 	}
 	record, err := r.parser.Parse(text)

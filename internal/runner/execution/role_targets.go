@@ -62,7 +62,7 @@ func (c *roster) resolve(number int, fault scenarios.Fault) (injection Injection
 	if err := c.resolveLinks(&injection); err != nil {
 		return injection, "", err
 	}
-	if err := c.needed(injection, named.reverted); err != nil {
+	if err := named.needed(injection); err != nil {
 		return injection, "", err
 	}
 	injection.Undone = undone(injection, named.reverted)
@@ -127,7 +127,8 @@ func (c *roster) overlap(injection Injection) error {
 }
 
 // needed returns an error if a step has nothing to undo, for example because the stage skipped the fault.
-func (c *roster) needed(injection Injection, reverted []Injection) error {
+func (r *resolution) needed(injection Injection) error {
+	c, reverted := r.roster, r.reverted
 	for _, node := range injection.Machines {
 		switch {
 		case injection.Kind.HasOnly(run.ListsNodes) && !c.unlisted(node):
@@ -142,16 +143,11 @@ func (c *roster) needed(injection Injection, reverted []Injection) error {
 	if !injection.Kind.Ends() || c.named != nil { // an Injector does not know all faults
 		return nil
 	}
-	affected := func(machine string) bool {
-		return slices.ContainsFunc(reverted, func(s Injection) bool { return slices.Contains(s.Machines, machine) })
-	}
 	if injection.Kind.Has(run.HealsNetwork) && len(reverted) == 0 {
 		return errors.New("there is no network fault to heal")
 	}
-	for _, machine := range injection.Machines {
-		if !affected(machine) {
-			return fmt.Errorf("%s has no fault that %s undoes", machine, injection.Kind)
-		}
+	if unaffected := without(injection.Machines, r.victims()); len(unaffected) > 0 {
+		return fmt.Errorf("%s has no fault that %s undoes", unaffected[0], injection.Kind)
 	}
 	return nil
 }
@@ -206,31 +202,16 @@ type found struct {
 
 // take resolves all roles of a fault: fixed roles, then drawn roles, then Followers, Others and All.
 func (r *resolution) take(roles []scenarios.Role) error {
-	order := slices.Clone(roles)
-	rank := func(role scenarios.Role) int {
-		switch role {
-		case scenarios.Follower:
-			return 1
-		case scenarios.Any:
-			return 2
-		case scenarios.Followers:
-			return 3
-		case scenarios.Others:
-			return 4
-		case scenarios.All:
-			return 5
-		}
-		return 0
-	}
-	slices.SortStableFunc(order, func(a, b scenarios.Role) int { return rank(a) - rank(b) })
-	for _, role := range order {
+	last := []scenarios.Role{scenarios.Follower, scenarios.Any, scenarios.Followers, scenarios.Others, scenarios.All}
+	byTurn := func(a, b scenarios.Role) int { return slices.Index(last, a) - slices.Index(last, b) }
+	for _, role := range slices.SortedStableFunc(slices.Values(roles), byTurn) {
 		machines, err := r.find(role)
 		undoesNothing := err != nil || len(without(machines, r.victims())) > 0
 		if former := r.formerHolders(role); undoesNothing && len(former) > 0 {
 			machines, err = r.draw(role, former)
 		}
 		lacksLeader := r.leader() == "" && (role == scenarios.Follower || role == scenarios.Followers)
-		mayBeEmpty := r.isRolling && rank(role) > 0 && !lacksLeader
+		mayBeEmpty := r.isRolling && slices.Contains(last, role) && !lacksLeader
 		if err != nil && !mayBeEmpty {
 			return err
 		}
@@ -288,11 +269,10 @@ func (r *resolution) find(role scenarios.Role) ([]string, error) {
 	case scenarios.All:
 		return r.all()
 	case scenarios.Victims:
-		victims := r.victims()
-		if len(victims) == 0 {
-			return nil, errors.New("no node has a fault that this step undoes")
+		if victims := r.victims(); len(victims) > 0 {
+			return victims, nil
 		}
-		return victims, nil
+		return nil, errors.New("no node has a fault that this step undoes")
 	case scenarios.Clients:
 		if len(c.workloads) == 0 {
 			return nil, errors.New("this stage has no client machines")

@@ -50,29 +50,20 @@ func withImplied(s scenarios.Scenario) []verdict.Tolerance {
 
 // commonTolerances returns the tolerances of every system that a run can need.
 func (e *Execution) commonTolerances() (tolerances []verdict.Tolerance) {
-	steps := e.plan.Injections
+	add := func(tolerance verdict.Tolerance, isNeeded bool) {
+		if isNeeded {
+			tolerances = append(tolerances, tolerance)
+		}
+	}
 	exits := e.recorder.state().Tolerable
-	if e.run.Traits != nil && e.run.Traits.UntimedPushes {
-		tolerances = append(tolerances, verdict.LatePush)
-	}
-	if len(exits.DuringFault) > 0 {
-		tolerances = append(tolerances, verdict.ExitOnDiskFault)
-	}
-	if len(exits.Exits) > 0 {
-		tolerances = append(tolerances, verdict.ExitAfterDataLoss)
-	}
-	if len(exits.AfterRepair) > 0 {
-		tolerances = append(tolerances, verdict.ExitAfterRepair)
-	}
-	if len(e.scenario.Load.Scripted) > 0 {
-		tolerances = append(tolerances, verdict.PinnedClient)
-	}
-	if slices.ContainsFunc(steps, func(s run.Injection) bool { return s.Kind.Family() == run.DiskFamily }) {
-		tolerances = append(tolerances, verdict.EarlyDiskFault)
-	}
+	onDisk := func(s run.Injection) bool { return s.Kind.Family() == run.DiskFamily }
 	onNetwork := func(s run.Injection) bool { return slices.Contains(s.Kind.UndoneBy(), run.KindHeal) }
-	if slices.ContainsFunc(steps, onNetwork) {
-		tolerances = append(tolerances, verdict.RetransmittedHeartbeat)
-	}
+	add(verdict.LatePush, e.run.Traits != nil && e.run.Traits.UntimedPushes)
+	add(verdict.ExitOnDiskFault, len(exits.DuringFault) > 0)
+	add(verdict.ExitAfterDataLoss, len(exits.Exits) > 0)
+	add(verdict.ExitAfterRepair, len(exits.AfterRepair) > 0)
+	add(verdict.PinnedClient, len(e.scenario.Load.Scripted) > 0)
+	add(verdict.EarlyDiskFault, slices.ContainsFunc(e.plan.Injections, onDisk))
+	add(verdict.RetransmittedHeartbeat, slices.ContainsFunc(e.plan.Injections, onNetwork))
 	return tolerances
 }
