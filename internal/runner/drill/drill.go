@@ -23,6 +23,7 @@ import (
 	"muster/internal/runner/runbook"
 	"muster/internal/runner/runs"
 	"muster/internal/runner/simulated"
+	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/open"
 	"muster/internal/runner/target"
 	"muster/model/run"
@@ -147,7 +148,7 @@ func (d Drill) missingStatus(probes []probe, plans []scenarios.Scenario, hasLead
 	}
 	why := fmt.Errorf("%s does not report its status: %s", probes[at].address,
 		words.OneLine(probes[at].noStatus.Error()))
-	if needing := slices.IndexFunc(plans, needsLeader); needing >= 0 {
+	if needing := slices.IndexFunc(plans, fit.AimsAtRoles); needing >= 0 {
 		return true, fmt.Errorf("%s needs to know the leader, but %w; "+
 			"choose a scenario with fixed nodes, such as rolling-restart", plans[needing].Name, why)
 	}
@@ -155,17 +156,6 @@ func (d Drill) missingStatus(probes []probe, plans []scenarios.Scenario, hasLead
 		fmt.Fprintf(d.Log, "%v\nmuster cannot see who leads, and finds outages by connecting and listing\n", why)
 	}
 	return true, nil
-}
-
-func needsLeader(scenario scenarios.Scenario) bool {
-	for _, step := range scenario.Plan {
-		for _, role := range slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...)) {
-			if role == scenarios.Leader || role == scenarios.Follower || role == scenarios.Followers {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // withoutLeaderChange returns a job that does not require the leader to change.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -39,11 +38,10 @@ type targetStage struct {
 	// interrupted is closed at the first Ctrl-C.
 	interrupted <-chan struct{}
 
-	probes    []probe
-	recorder  *execution.Recorder
-	tracker   *tracker
-	stopPolls context.CancelFunc
-	polling   sync.WaitGroup
+	probes   []probe
+	recorder *execution.Recorder
+	tracker  *tracker
+	polls    live.Polls
 	// pollFailure is set if a poll has failed through no fault of its node, which must not pass for an outage.
 	pollFailure atomic.Pointer[error]
 	// stopped is when the load was stopped, or 0. reported is when a watch last showed that it is alive.
@@ -91,11 +89,10 @@ func (s *targetStage) Boot(
 	if s.watches() {
 		s.say("watching for up to %v; work on the cluster now, and press Ctrl-C when you are done", s.stopAt())
 	}
-	ctx, s.stopPolls = context.WithCancel(context.WithoutCancel(ctx))
 	for _, p := range s.probes {
-		s.polling.Go(func() { s.poll(ctx, p) })
+		s.polls.Go(func(ctx context.Context) { s.poll(ctx, p) })
 		if fit.SetsClocks(s.scenario) {
-			s.polling.Go(func() { s.pollClock(ctx, p) })
+			s.polls.Go(func(ctx context.Context) { s.pollClock(ctx, p) })
 		}
 	}
 	return machines, nil
@@ -233,7 +230,7 @@ func (s *targetStage) Unplanned() []run.Injection {
 
 // Finish undoes all faults, ends the clients and removes what they registered.
 func (s *targetStage) Finish(ctx context.Context) (execution.Ending, error) {
-	s.endPolls()
+	s.polls.End()
 	var undone error
 	if !s.watches() && s.injector.Pending() {
 		if !closed(s.interrupted) { // the plan says that these faults last to the end of the history
@@ -261,15 +258,8 @@ func (s *targetStage) Finish(ctx context.Context) (execution.Ending, error) {
 	return ending, err
 }
 
-func (s *targetStage) endPolls() {
-	if s.stopPolls != nil {
-		s.stopPolls()
-	}
-	s.polling.Wait()
-}
-
 // Close ends the polls and the clients.
 func (s *targetStage) Close() error {
-	s.endPolls()
+	s.polls.End()
 	return s.Target.Close()
 }

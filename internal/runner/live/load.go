@@ -7,7 +7,6 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"sync"
 	"time"
 
 	"muster/model/run"
@@ -46,16 +45,13 @@ type sample struct {
 
 // meter samples the host's load during a run. The zero value measures nothing.
 type meter struct {
-	stop     context.CancelFunc
-	sampling sync.WaitGroup
+	sampling Polls
 	samples  []sample
 }
 
 // start samples from the end of the warm-up on. Before that, no client is active.
 func (m *meter) start(clock *stopwatch, warmUp time.Duration, own []*process) {
-	ctx, stop := context.WithCancel(context.Background())
-	m.stop = stop
-	m.sampling.Go(func() {
+	m.sampling.Go(func(ctx context.Context) {
 		var used time.Duration
 		for pause := warmUp; wait(ctx, pause) == nil; pause = sampleEvery {
 			text, err := os.ReadFile("/proc/stat")
@@ -75,10 +71,7 @@ func (m *meter) start(clock *stopwatch, warmUp time.Duration, own []*process) {
 
 // end stops sampling. It returns nil if there are too few samples.
 func (m *meter) end() *run.HostLoad {
-	if m.stop != nil {
-		m.stop()
-	}
-	m.sampling.Wait()
+	m.sampling.End()
 	return summarize(m.samples)
 }
 

@@ -49,17 +49,14 @@ type namespaces struct {
 
 // No interface has these MAC addresses, so the kernel drops their frames and only the relay's raw socket sees them. The
 // prefix 02 marks them as locally administered.
-const (
-	sinkAddress  = "02:00:00:00:5f:ff"
-	relayAddress = "02:00:00:00:5f:fe"
+var (
+	sinkAddress  = net.HardwareAddr{2, 0, 0, 0, 0x5f, 0xff}
+	relayAddress = net.HardwareAddr{2, 0, 0, 0, 0x5f, 0xfe}
 )
 
-// relayHardware is relayAddress in bytes.
-var relayHardware = net.HardwareAddr{2, 0, 0, 0, 0x5f, 0xfe}
-
 // hardwareAddress returns the MAC address of the machine with this index.
-func hardwareAddress(number int) string {
-	return fmt.Sprintf("02:00:00:01:%02x:%02x", number>>8, number&0xff)
+func hardwareAddress(number int) net.HardwareAddr {
+	return net.HardwareAddr{2, 0, 0, 1, byte(number >> 8), byte(number)}
 }
 
 // relayInterface is where the relay listens, on the sink's machine.
@@ -96,19 +93,19 @@ func (n *namespaces) build(ctx context.Context) error {
 		{"ip", "link", "set", n.relayPort(), "master", n.bridge(), "up"},
 		{"ip", "-n", sink, "link", "set", relayInterface, "up"},
 	}
-	for port, address := range map[string]string{n.sink(): sinkAddress, n.relayPort(): relayAddress} {
+	for port, address := range map[string]net.HardwareAddr{n.sink(): sinkAddress, n.relayPort(): relayAddress} {
 		steps = append(steps,
 			// The sink and the relay get only frames addressed to them, not flooded ones.
 			[]string{"ip", "link", "set", port, "type", "bridge_slave", "flood", "off", "mcast_flood", "off",
 				"bcast_flood", "off"},
-			[]string{"bridge", "fdb", "replace", address, "dev", port, "master", "static"})
+			[]string{"bridge", "fdb", "replace", address.String(), "dev", port, "master", "static"})
 	}
 	for i, machine := range n.machines {
 		space, port := n.space(machine), n.port(i)
 		steps = append(steps,
 			[]string{"ip", "netns", "add", space},
 			[]string{"ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "address",
-				hardwareAddress(i), "netns", space},
+				hardwareAddress(i).String(), "netns", space},
 			[]string{"ip", "link", "set", port, "master", n.bridge(), "up"},
 			[]string{"ip", "-n", space, "addr", "add", n.ip(machine) + "/24", "dev", "eth0"},
 			[]string{"ip", "-n", space, "link", "set", "eth0", "up"},
@@ -156,10 +153,10 @@ func (n *namespaces) cut(ctx context.Context, cuts []execution.Link) error {
 func (n *namespaces) updateARP(ctx context.Context) error {
 	entries := map[execution.Link]string{}
 	for _, link := range n.shaped {
-		entries[link] = relayAddress
+		entries[link] = relayAddress.String()
 	}
 	for _, link := range n.cuts {
-		entries[link] = sinkAddress
+		entries[link] = sinkAddress.String()
 	}
 	for _, from := range n.machines {
 		for _, to := range n.machines {

@@ -169,9 +169,8 @@ func (p *process) pump(boot, stream int, from io.Reader) {
 		if more && long.Len() < lineMax {
 			continue
 		}
-		text := long.String()
+		line := run.LogLine{T: at, Boot: boot, Stream: stream, Text: long.String()}
 		long.Reset()
-		line := run.LogLine{T: at, Boot: boot, Stream: stream, Text: text}
 		p.mutex.Lock()
 		p.output.add(line)
 		role := p.role
@@ -179,7 +178,7 @@ func (p *process) pump(boot, stream int, from io.Reader) {
 		p.notice(line)
 		p.printed(line)
 		if role != nil {
-			if event, ok := role(text); ok {
+			if event, ok := role(line.Text); ok {
 				p.says(boot, event)
 			}
 		}
@@ -218,14 +217,12 @@ func (p *process) awaitReady(ctx context.Context) error {
 	p.mutex.Lock()
 	ready, done := p.ready, p.done
 	p.mutex.Unlock()
-	timer := time.NewTimer(within)
-	defer timer.Stop()
 	select {
 	case <-ready:
 		return nil
 	case <-done:
 		return fmt.Errorf("%s exited before it was ready: %s", p.name, p.last())
-	case <-timer.C:
+	case <-time.After(within):
 		if p.untilAccepts != nil {
 			return fmt.Errorf("%s did not accept connections at its --addr within %v: %s", p.name, within, p.last())
 		}
@@ -283,14 +280,11 @@ func (p *process) running() bool {
 }
 
 func (p *process) runningLocked() bool {
-	if p.command == nil {
-		return false
-	}
 	select {
 	case <-p.done:
 		return false
 	default:
-		return true
+		return p.command != nil
 	}
 }
 

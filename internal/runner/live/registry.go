@@ -116,7 +116,7 @@ func (r *Release) java() bool { return r != nil && r.Facts().Java }
 
 // prepareNodes creates the processes of another registry's nodes and starts polling their state. Spare nodes cannot be
 // started.
-func (s *Stage) prepareNodes(ctx context.Context, d execution.Deployment, names, spares []string) error {
+func (s *Stage) prepareNodes(d execution.Deployment, names, spares []string) error {
 	release := *s.options.Release
 	var members []registries.Member
 	for _, name := range names {
@@ -131,8 +131,6 @@ func (s *Stage) prepareNodes(ctx context.Context, d execution.Deployment, names,
 		p.arguments = nil
 		s.processes[name] = p
 	}
-	// Polling ends with the stage rather than with ctx, so that the end of the run is recorded too.
-	ctx, s.watches.stop = context.WithCancel(context.WithoutCancel(ctx))
 	for i, name := range names {
 		p := s.newProcess(name, nil)
 		tuning := release.tuning(d, name)
@@ -143,7 +141,7 @@ func (s *Stage) prepareNodes(ctx context.Context, d execution.Deployment, names,
 			return err
 		}
 		s.processes[name] = p
-		s.watches.working.Go(func() { watch(ctx, release, p, members, i, s.host.dial(name)) })
+		s.watches.Go(func(ctx context.Context) { watch(ctx, release, p, members, i, s.host.dial(name)) })
 	}
 	return nil
 }

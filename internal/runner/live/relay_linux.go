@@ -1,11 +1,12 @@
 package live
 
 import (
-	"container/heap"
 	"encoding/binary"
 	"fmt"
 	"net"
 	"os"
+	"slices"
+	"sort"
 	"sync"
 	"time"
 
@@ -24,7 +25,8 @@ type relay struct {
 	places map[address]net.HardwareAddr
 	links  map[[2]address]*shapedLink
 	counts traffic
-	held   frames
+	// held is in the order of delivery.
+	held []held
 	// timer fires when the first held frame is due.
 	timer *time.Timer
 }
@@ -51,11 +53,7 @@ const (
 func (n *namespaces) newRelay() (*relay, error) {
 	r := &relay{places: map[address]net.HardwareAddr{}, links: map[[2]address]*shapedLink{}}
 	for i, machine := range n.machines {
-		place, err := net.ParseMAC(hardwareAddress(i))
-		if err != nil {
-			return nil, err
-		}
-		r.places[n.addressOf(machine)] = place
+		r.places[n.addressOf(machine)] = hardwareAddress(i)
 	}
 	err := n.within(sinkName, func() (err error) {
 		r.socket, err = listenTo(relayInterface)
@@ -129,7 +127,7 @@ func (r *relay) take(frame []byte, now time.Time) {
 		return
 	}
 	copy(frame[offloadLength:], place)
-	copy(frame[hardwareFrom:], relayHardware)
+	copy(frame[hardwareFrom:], relayAddress)
 	due := []time.Time{now} // the link may have been healed in the meantime
 	if link := r.links[[2]address{from, to}]; link != nil {
 		if link.blocks(frame[packetFrom:]) {
@@ -144,7 +142,8 @@ func (r *relay) take(frame []byte, now time.Time) {
 			continue
 		}
 		r.counts.sent++
-		heap.Push(&r.held, held{at, r.counts.sent, frame})
+		firstLater := sort.Search(len(r.held), func(i int) bool { return r.held[i].due.After(at) })
+		r.held = slices.Insert(r.held, firstLater, held{at, frame})
 	}
 	if len(r.held) > 0 {
 		r.timer.Reset(time.Until(r.held[0].due))
@@ -160,7 +159,8 @@ func (r *relay) release() {
 			r.timer.Reset(wait)
 			return
 		}
-		_, _ = r.socket.Write(heap.Pop(&r.held).(held).frame) // a full queue drops the frame, as on any network
+		_, _ = r.socket.Write(r.held[0].frame) // a full queue drops the frame, as on any network
+		r.held = r.held[1:]
 	}
 }
 
@@ -179,23 +179,6 @@ func (r *relay) close() error {
 
 // held is a frame that waits for delivery.
 type held struct {
-	due time.Time
-	// number orders frames that are due at the same time.
-	number uint64
-	frame  []byte
-}
-
-// frames is a min-heap by due time.
-type frames []held
-
-func (f frames) Len() int { return len(f) }
-func (f frames) Less(i, j int) bool {
-	return f[i].due.Before(f[j].due) || f[i].due.Equal(f[j].due) && f[i].number < f[j].number
-}
-func (f frames) Swap(i, j int) { f[i], f[j] = f[j], f[i] }
-func (f *frames) Push(one any) { *f = append(*f, one.(held)) }
-func (f *frames) Pop() any {
-	last := (*f)[len(*f)-1]
-	*f = (*f)[:len(*f)-1]
-	return last
+	due   time.Time
+	frame []byte
 }

@@ -84,7 +84,7 @@ type Stage struct {
 	// api is what a release of Nacos offers. It is empty for other systems.
 	api access.API
 	// watches poll the nodes that do not log their own state.
-	watches watches
+	watches Polls
 	load    meter
 	closed  bool
 }
@@ -207,7 +207,7 @@ func (s *Stage) startNodes(ctx context.Context, deployment execution.Deployment,
 				s.processes[name].untilAccepts = s.untilAccepts(name)
 			}
 		}
-	} else if err := s.prepareNodes(ctx, deployment, running, names[len(running):]); err != nil {
+	} else if err := s.prepareNodes(deployment, running, names[len(running):]); err != nil {
 		return fmt.Errorf("live stage: %w", err)
 	}
 	if err := s.keepInstalled(running, deployment.Faults); err != nil {
@@ -375,7 +375,7 @@ func (s *Stage) Finish(ctx context.Context) (execution.Ending, error) {
 	for _, name := range s.applications { // before the nodes, whose end would change their lists
 		failed = append(failed, s.processes[name].kill())
 	}
-	s.watches.end()
+	s.watches.End()
 	var ending sync.WaitGroup
 	errs := make([]error, len(s.processes))
 	for i, name := range sortedNames(s.processes) {
@@ -431,7 +431,7 @@ func (s *Stage) Close() error {
 	}
 	s.closed = true
 	s.load.end()
-	s.watches.end()
+	s.watches.End()
 	var failed []error
 	for _, name := range sortedNames(s.processes) {
 		failed = append(failed, s.processes[name].kill())

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"muster/model/sleep"
 )
 
 // stopwatch measures the true time of a live run.
@@ -26,10 +28,6 @@ func (s *stopwatch) Now() time.Duration {
 
 // wait sleeps for duration, or returns an error when ctx ends.
 func wait(ctx context.Context, duration time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(duration):
-		return nil
-	}
+	sleep.For(ctx, duration)
+	return ctx.Err()
 }

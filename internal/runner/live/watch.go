@@ -16,17 +16,25 @@ const (
 	askTimeout = time.Second
 )
 
-// watches tracks the goroutines that poll the nodes of another registry.
-type watches struct {
-	stop    context.CancelFunc
+// Polls is a group of goroutines that last until End. So they also see the end of a run that is interrupted.
+type Polls struct {
+	stops   []context.CancelFunc
 	working sync.WaitGroup
 }
 
-func (w *watches) end() {
-	if w.stop != nil {
-		w.stop()
+// Go starts a goroutine, which must return when its context ends.
+func (p *Polls) Go(poll func(context.Context)) {
+	ctx, stop := context.WithCancel(context.Background())
+	p.stops = append(p.stops, stop)
+	p.working.Go(func() { poll(ctx) })
+}
+
+// End stops the goroutines, and waits for them. It may be called again.
+func (p *Polls) End() {
+	for _, stop := range p.stops {
+		stop()
 	}
-	w.working.Wait()
+	p.working.Wait()
 }
 
 // watch polls a node's state until ctx ends. It records changes as the events that muster's node would log, since roles

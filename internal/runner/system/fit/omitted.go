@@ -91,7 +91,7 @@ func lostFields(before, after scenarios.Scenario) map[string]bool {
 		fieldCompaction:  after.Load.CompactInterval < before.Load.CompactInterval,
 		fieldSubscribers: after.Load.Subscribers < before.Load.Subscribers,
 		fieldRandomNodes: before.Load.RandomNodes && !after.Load.RandomNodes,
-		fieldRoles:       aimsAtRoles(before) && !aimsAtRoles(after) && len(after.Plan) == len(before.Plan),
+		fieldRoles:       AimsAtRoles(before) && !AimsAtRoles(after) && len(after.Plan) == len(before.Plan),
 		// The catalog's bounds describe muster's node, and are meant to be replaced by the system's bounds.
 		"bounds":             !before.IsBuiltIn() && overridden(before.Bounds, after.Bounds),
 		fieldConnectTimeout:  after.Load.ConnectTimeout < before.Load.ConnectTimeout,
@@ -128,10 +128,10 @@ func asksLeader(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Load.ReadModesOf(false), model.ReadMode.NeedsLeader)
 }
 
-// aimsAtRoles reports whether a fault is aimed at the leader or a follower.
-func aimsAtRoles(s scenarios.Scenario) bool {
+// AimsAtRoles reports whether a fault is aimed at the leader or a follower.
+func AimsAtRoles(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Plan, func(step scenarios.Step) bool {
-		roles := slices.Concat(step.Fault.On, slices.Concat(step.Fault.Sides...))
+		roles := step.Fault.Roles()
 		return slices.Contains(roles, scenarios.Leader) || slices.Contains(roles, scenarios.Follower) ||
 			slices.Contains(roles, scenarios.Followers)
 	})

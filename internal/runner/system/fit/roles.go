@@ -38,7 +38,7 @@ func allButOne(fault scenarios.Fault, nodes int) []scenarios.Role {
 		fault.On = fault.Turn.Of
 	}
 	count := nodes - 1
-	for _, role := range slices.Concat(fault.On, slices.Concat(fault.Sides...)) {
+	for _, role := range fault.Roles() {
 		switch {
 		case role == scenarios.Leader:
 			return scenarios.Side(scenarios.Others)

@@ -67,10 +67,6 @@ func (t *tuner) notChecked(what, why string) {
 	t.omitted = append(t.omitted, run.Omission{Kind: run.NotChecked, What: what, Why: why})
 }
 
-func (t *tuner) notJudged(what, why string) {
-	t.omitted = append(t.omitted, run.Omission{Kind: run.NotChecked, What: what, Why: why})
-}
-
 // judges reports whether a scenario expects a verdict for any of the properties.
 func judges(scenario scenarios.Scenario, properties ...verdict.Property) bool {
 	return slices.ContainsFunc(properties, func(p verdict.Property) bool { return scenario.Expect[p] != "" })
@@ -79,7 +75,7 @@ func judges(scenario scenarios.Scenario, properties ...verdict.Property) bool {
 // noteAmbiguousScripts says so if the scripts keep the checkers from judging lists.
 func (t *tuner) noteAmbiguousScripts() {
 	if facts.AmbiguousScripts(t.scenario.Load.Scripted) && !judges(t.scenario, verdict.AsWritten, verdict.NoLoss) {
-		t.notJudged("the lists' instances",
+		t.notChecked("the lists' instances",
 			"scripts mix kinds of instance in a service, share an address, or repeat a registration over gRPC")
 	}
 }
@@ -213,7 +209,7 @@ func (t *tuner) moveBounds() error {
 func (t *tuner) grantKeptServices() {
 	isNeeded := t.effect.KeepsServices && t.written.EmptyService == 0
 	if isNeeded && grant(&t.scenario, verdict.KeptServices) && judges(t.scenario, verdict.Services) {
-		t.notJudged("the removal of empty services", t.system+" may keep them with these settings")
+		t.notChecked("the removal of empty services", t.system+" may keep them with these settings")
 	}
 }
 
@@ -240,12 +236,12 @@ func (t *tuner) noteSilentInstances() {
 	leaseIsNamed := slices.ContainsFunc(t.omitted, func(o run.Omission) bool { return o.What == fieldLease })
 	switch {
 	case load.Protocol == model.GRPC:
-		t.notJudged(removal,
+		t.notChecked(removal,
 			t.system+" may keep those of HTTP scripts with these settings, and both protocols share expiry_slack")
 	case maxLease <= 0 || t.effect.Differs:
-		t.notJudged(removal, t.system+" may keep them with these settings; the figure dead_listed says for how long")
+		t.notChecked(removal, t.system+" may keep them with these settings; the figure dead_listed says for how long")
 	case firstDue >= t.scenario.Lasts:
-		t.notJudged(removal,
+		t.notChecked(removal,
 			fmt.Sprintf("%s keeps them for %v with these settings, which is beyond the run's end", t.system, maxLease))
 	case !leaseIsNamed:
 		t.notApplied("the clients' lease", t.whyNoLease())
