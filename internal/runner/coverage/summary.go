@@ -15,10 +15,6 @@ type Row struct {
 	Calm, UnderFaults, Missed int
 }
 
-func (r *Row) add(other Row) {
-	r.Calm, r.UnderFaults, r.Missed = r.Calm+other.Calm, r.UnderFaults+other.UnderFaults, r.Missed+other.Missed
-}
-
 // Summary is the coverage of a search. It leaves out deliberate bugs.
 type Summary struct {
 	// Rows begins with the packages that have the most code that only faults reach.
@@ -60,7 +56,9 @@ func (bs Blocks) Summarize(calm, reached Set) (s Summary) {
 func (s Summary) Total() Row {
 	all := Row{Package: "all"}
 	for _, row := range s.Rows {
-		all.add(row)
+		all.Calm += row.Calm
+		all.UnderFaults += row.UnderFaults
+		all.Missed += row.Missed
 	}
 	return all
 }

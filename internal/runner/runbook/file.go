@@ -227,7 +227,7 @@ func (f *File) Covers(plan scenarios.Plan) error {
 		fault, reason := step.Fault, ""
 		_, listed := f.Faults[fault.Kind]
 		switch {
-		case slices.ContainsFunc(slices.Concat(fault.On, slices.Concat(fault.Sides...)), isClientMachine):
+		case slices.ContainsFunc(fault.Roles(), isClientMachine):
 			reason = fmt.Sprintf("its %s affects the clients, but commands affect only nodes", fault.Kind)
 		case onlyUndoes(fault.Kind):
 		case fault.Port != 0:

@@ -153,8 +153,7 @@ func (c NacosAPI) CheckGRPC(ctx context.Context) error {
 		scheme = "https://"
 	}
 	return cmp.Or(atEach(ctx, c.URLs, func(ctx context.Context, node string) error {
-		_, address, _ := strings.Cut(node, "://")
-		address = GRPCAddress(address)
+		address := GRPCAddress(hostOf(node))
 		// Every gRPC server answers an unknown method, and does nothing else.
 		request, err := http.NewRequestWithContext(ctx, http.MethodPost, scheme+address+"/muster/check", nil)
 		if err != nil {

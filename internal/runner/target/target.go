@@ -8,18 +8,14 @@ import (
 	"fmt"
 	"net"
 	"strings"
-	"time"
 
 	"muster/nodes/client/login"
 	"muster/registries/access"
 )
 
-// timeout limits one request to a node.
-const timeout = 5 * time.Second
-
 // Reach checks that the nodes at some base URLs accept connections.
 func Reach(ctx context.Context, urls []string) error {
-	dialer := net.Dialer{Timeout: timeout}
+	dialer := net.Dialer{Timeout: requestTimeout}
 	for _, url := range urls {
 		connection, err := dialer.DialContext(ctx, "tcp", hostOf(url))
 		if err != nil {
@@ -42,7 +38,7 @@ func logIn(ctx context.Context, urls []string, a access.Access) (access.Access, 
 		return a, nil
 	}
 	session, err := login.New(login.Options{
-		Nodes: urls, Name: a.Username, Password: a.Password, Timeout: timeout, TLS: a.TLS,
+		Nodes: urls, Name: a.Username, Password: a.Password, Timeout: requestTimeout, TLS: a.TLS,
 	})
 	if err == nil {
 		_, err = session.Token(ctx)

@@ -16,6 +16,7 @@ import (
 	"muster/internal/runner/programs"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
+	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
 	"muster/internal/runner/system/source/systemfile"
 	"muster/internal/runner/target"
@@ -30,7 +31,9 @@ import (
 	"muster/scenarios"
 )
 
-func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.Writer) (_ *System, err error) {
+func openLive(
+	ctx context.Context, spec source.Resolved, chosen []scenarios.Scenario, log io.Writer,
+) (_ *System, err error) {
 	RemoveLeftovers(log)
 	options := live.Options{Loopback: spec.Loopback, Node: spec.Node, Next: spec.Next, Tags: spec.TagList()}
 	if spec.Can.StartNodes && spec.Server.Is(system.AnyRegistry) {
@@ -38,7 +41,7 @@ func openLive(ctx context.Context, spec source.Resolved, planned needs, log io.W
 			return nil, err
 		}
 	}
-	if options.Programs, err = buildLive(ctx, spec, planned, log); err != nil {
+	if options.Programs, err = buildLive(ctx, spec, chosen, log); err != nil {
 		return nil, err
 	}
 	if options.Applications, err = buildApplications(ctx, spec); err != nil {
@@ -108,7 +111,7 @@ func (s *System) tryTarget(ctx context.Context, all []scenarios.Scenario, log io
 
 // buildLive builds the clients, and also the nodes unless a third-party registry or a target provides them.
 func buildLive(
-	ctx context.Context, spec source.Resolved, planned needs, log io.Writer,
+	ctx context.Context, spec source.Resolved, chosen []scenarios.Scenario, log io.Writer,
 ) (built live.Programs, err error) {
 	root, into, err := programs.SourceTree()
 	if err != nil {
@@ -124,7 +127,7 @@ func buildLive(
 	}
 	// The user's packages come first: they are more likely to fail.
 	native, buildOwn := programs.Native, live.BuildNode
-	if planned.setsClocks {
+	if slices.ContainsFunc(chosen, fit.SetsClocks) {
 		native = programs.NativeWithClock
 		buildOwn = fakeclock.BuildNode
 	}
@@ -144,7 +147,7 @@ func buildLive(
 	if node == "" {
 		built.Registry, err = buildOwn(ctx, root, into, false)
 	}
-	if err == nil && built.Next == "" && planned.upgrades {
+	if err == nil && built.Next == "" && slices.ContainsFunc(chosen, fit.Upgrades) {
 		built.Next, err = buildOwn(ctx, root, into, true)
 	}
 	return built, err

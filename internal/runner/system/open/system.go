@@ -6,12 +6,10 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"slices"
 
 	"muster/internal/runner/execution"
 	"muster/internal/runner/simulated"
 	"muster/internal/runner/system"
-	"muster/internal/runner/system/fit"
 	"muster/internal/runner/system/source"
 	"muster/model/run"
 	"muster/scenarios"
@@ -64,19 +62,12 @@ func New(ctx context.Context, spec source.Spec, log io.Writer) (*System, error) 
 	return Build(ctx, resolved, log)
 }
 
-// needs says what scenarios do that a live system must be built for.
-type needs struct{ upgrades, setsClocks bool }
-
 // Build is New for a resolved spec. Real nodes can take the upgrades and the clock faults of the chosen scenarios.
 func Build(
 	ctx context.Context, spec source.Resolved, log io.Writer, chosen ...scenarios.Scenario,
 ) (s *System, err error) {
 	if !spec.Placement.IsSimulated() {
-		planned := needs{
-			upgrades:   spec.Next != "" || slices.ContainsFunc(chosen, fit.Upgrades),
-			setsClocks: slices.ContainsFunc(chosen, fit.SetsClocks),
-		}
-		s, err = openLive(ctx, spec, planned, log)
+		s, err = openLive(ctx, spec, chosen, log)
 	} else if s, err = openSimulated(ctx, spec, log); err == nil {
 		err = s.addApplications(ctx, log)
 	}

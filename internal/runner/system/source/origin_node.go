@@ -11,9 +11,17 @@ import (
 	"muster/scenarios"
 )
 
-// describeOwnNode describes muster's node. A target that speaks Nacos's API begins as that too.
-func (s Spec) describeOwnNode() (system.Description, error) {
-	return s.withNextNode(system.OwnNode()), nil
+// describeNode describes the package of --node, or else muster's node. A target that speaks Nacos's API begins as
+// muster's node too.
+func (s Spec) describeNode() (system.Description, error) {
+	d := system.OwnNode()
+	if s.Node != "" {
+		d = system.Node(system.Program{Package: s.Node, Tags: s.Tags, Origin: "--node"})
+	}
+	if s.Next != "" {
+		d.Server.Next = new(system.Node(system.Program{Package: s.Next, Tags: s.Tags, Origin: "--node-next"}).Server)
+	}
+	return d, nil
 }
 
 func (b *Base) findOwnNode(ctx context.Context) error {
@@ -48,20 +56,7 @@ func checkOwnRevision(ctx context.Context, root, against string) error {
 		"name yours with --node or --system", against, root)
 }
 
-// describeUsersNode describes the package of --node.
-func (s Spec) describeUsersNode() (system.Description, error) {
-	return s.withNextNode(system.Node(system.Program{Package: s.Node, Tags: s.Tags, Origin: "--node"})), nil
-}
-
 func (b *Base) findUsersNode(ctx context.Context) (err error) {
 	b.Spec.Node, err = b.findNode(ctx, b.Spec.Node, b.Spec.Tags)
 	return err
-}
-
-// withNextNode adds the package of --node-next to the description of a node.
-func (s Spec) withNextNode(d system.Description) system.Description {
-	if s.Next != "" {
-		d.Server.Next = new(system.Node(system.Program{Package: s.Next, Tags: s.Tags, Origin: "--node-next"}).Server)
-	}
-	return d
 }

@@ -84,31 +84,22 @@ func (s Spec) describeRegistry() (system.Description, error) {
 	return s.withNextRegistry(d)
 }
 
+// findRegistry selects another version of the registry. For a checkout, a git revision wins over a release or a folder.
 func (b *Base) findRegistry(ctx context.Context) error {
 	if folder := b.Spec.Checkout(); folder != "" {
-		return b.findInCheckout(ctx, folder)
+		name, _, _ := strings.Cut(b.Spec.Registry, "@")
+		_, err := revision.Find(ctx, folder, b.Argument)
+		_, statErr := os.Stat(b.Argument)
+		mayBeVersion := statErr == nil || isVersion(b.Argument) || b.Spec.namesVersion(b.Argument)
+		if err == nil || !mayBeVersion {
+			copied, err := b.findNode(ctx, folder, nil)
+			b.Spec.Registry = name + "@" + copied
+			return err
+		}
 	}
-	return b.findVersion()
-}
-
-// findVersion selects another version of the registry.
-func (b *Base) findVersion() error {
 	other, err := b.Spec.registryVersion(b.Argument)
 	b.useVersion(other.Spec)
 	b.Name = other.Registry
-	return err
-}
-
-// findInCheckout selects the base of a registry's checkout: a git revision, or else a release or another checkout.
-func (b *Base) findInCheckout(ctx context.Context, folder string) error {
-	name, _, _ := strings.Cut(b.Spec.Registry, "@")
-	_, err := revision.Find(ctx, folder, b.Argument)
-	_, statErr := os.Stat(b.Argument)
-	if err != nil && (statErr == nil || isVersion(b.Argument) || strings.HasPrefix(b.Argument, name+"@")) {
-		return b.findVersion()
-	}
-	copied, err := b.findNode(ctx, folder, nil)
-	b.Spec.Registry = name + "@" + copied
 	return err
 }
 

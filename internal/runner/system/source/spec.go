@@ -124,9 +124,9 @@ func (s Spec) origin() origin {
 	case s.Registry != "":
 		return origin{resolve: Spec.resolveRegistry, describe: Spec.describeRegistry, findBase: (*Base).findRegistry}
 	case s.Node != "":
-		return origin{describe: Spec.describeUsersNode, findBase: (*Base).findUsersNode}
+		return origin{describe: Spec.describeNode, findBase: (*Base).findUsersNode}
 	}
-	return origin{describe: Spec.describeOwnNode, findBase: (*Base).findOwnNode}
+	return origin{describe: Spec.describeNode, findBase: (*Base).findOwnNode}
 }
 
 // Resolved is a complete spec with the system that it names. After a change to the Spec, resolve that again.
