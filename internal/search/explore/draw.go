@@ -52,7 +52,9 @@ func (s Space) withClients(c Case, mix mix, random *rand.Rand) (Case, bool) {
 	for _, u := range usages {
 		s.maybeUse(&c, u, mix, random)
 		// A usage may add clients, which must switch to gRPC before the next usage looks at their protocol.
-		s.useProtocol(&c, random)
+		if s.Protocol == model.GRPC {
+			overGRPC(&c, random)
+		}
 	}
 	if s.has(basicCalls) {
 		for _, u := range choices {
@@ -82,13 +84,6 @@ func (s Space) frame(random *rand.Rand) Case {
 		nacos1(&c, random)
 	}
 	return c
-}
-
-// useProtocol switches the clients to gRPC if the space asks for that.
-func (s Space) useProtocol(c *Case, random *rand.Rand) {
-	if s.Protocol == model.GRPC {
-		overGRPC(c, random)
-	}
 }
 
 // complete fits a case with all its clients to the nodes, and draws their settings. It returns false if that is

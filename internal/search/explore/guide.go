@@ -86,18 +86,13 @@ func (s *Search) guided(t turn, drawn Case, random *rand.Rand) round {
 	default:
 		// One case in three stays as drawn, because some bugs need few faults and a long calm after them.
 		if random.IntN(3) > 0 {
-			drawn = s.improve(s.cheaper(drawn, random), random)
+			if other := s.fresh(random); other.replaces(drawn) {
+				drawn = other
+			}
+			drawn = s.improve(drawn, random)
 		}
 	}
 	return round{trunk: space.preempt(drawn, random)}
-}
-
-// cheaper draws a second case, and returns the one that is preferred for its cost.
-func (s *Search) cheaper(c Case, random *rand.Rand) Case {
-	if other := s.fresh(random); other.replaces(c) {
-		return other
-	}
-	return c
 }
 
 // improve returns the case with the highest-scoring faults that it finds. It first draws whole plans, then new endings

@@ -50,10 +50,11 @@ func (s Space) drawRunbook(random *rand.Rand) (Case, bool) {
 		at = r.step(at) + history.DefaultBounds().Detect + time.Second
 	}
 	victim := scenarios.Kill(scenarios.Node(seeded.Pick(random, r.members...)))
-	c, valid := s.drawLight(random, func(c *Case) {
+	c, valid := s.drawFrom(light, random, func(c *Case) {
 		c.Until, c.Standing, c.Scenario.Cluster.Nodes = at, &victim, nodes
 		c.load().Stop = c.settled() + judgedFor
 	})
+	c.load().ObserveInterval = rareObservations
 	c.Background = nil
 	c.Scenario.Cluster.Spares = r.last - nodes
 	if random.IntN(2) == 0 { // a new file of members then seems older than the last
@@ -144,10 +145,3 @@ var light = mix{1, map[string]int{
 	"shared services": 0, "rivals": 0, "sparse writes": 0, "maintenance": 0, "administration": 0, "ballast": 0,
 	"visitors": 0, "silences": 20, "early stop": 0,
 }}
-
-// drawLight draws the light clients for a frame, and lets the observers poll as rarely as judgedFor allows.
-func (s Space) drawLight(random *rand.Rand, frame func(*Case)) (Case, bool) {
-	c, valid := s.drawFrom(light, random, frame)
-	c.load().ObserveInterval = rareObservations
-	return c, valid
-}

@@ -27,11 +27,7 @@ func (s Space) drawStore(random *rand.Rand) (Case, bool) {
 		seed := 1 + random.Uint64N(999_999)
 		return s.caseOf(s.OwnCase(seed), seed), true
 	}
-	features := s.storeFeatures()
-	if features == nil {
-		return Case{}, false
-	}
-	return s.storeCase(random, func(random *rand.Rand) scenarios.Scenario { return storecase.Draw(*features, random) })
+	return s.storeCase(random, storecase.Draw)
 }
 
 // storeFeatures returns the features of the registry's store that a search uses, or nil if it has none.
@@ -60,10 +56,14 @@ func (s Space) caseOf(scenario scenarios.Scenario, seed uint64) Case {
 }
 
 // storeCase returns a registry's case for a scenario from package storecase, with drawn settings. It returns false if
-// they do not go together.
-func (s Space) storeCase(random *rand.Rand, draw func(*rand.Rand) scenarios.Scenario) (Case, bool) {
+// they do not go together, or if the registry has no store.
+func (s Space) storeCase(random *rand.Rand, draw func(store.Features, *rand.Rand) scenarios.Scenario) (Case, bool) {
+	features := s.storeFeatures()
+	if features == nil {
+		return Case{}, false
+	}
 	usual := newCase(random)
-	scenario := draw(random)
+	scenario := draw(*features, random)
 	scenario.Name = usual.Scenario.Name
 	scenario.Source = usual.Scenario.Source
 	scenario.Profiles = usual.Scenario.Profiles

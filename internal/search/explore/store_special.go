@@ -10,6 +10,7 @@ import (
 	"muster/model/run"
 	"muster/model/seeded"
 	"muster/registries"
+	"muster/registries/store"
 	"muster/scenarios"
 )
 
@@ -18,13 +19,7 @@ import (
 // drawStoreBurst returns a case whose clients write as fast as they can, for a few seconds around one fault. A race
 // shows only if many requests are in flight.
 func (s *Search) drawStoreBurst(random *rand.Rand) (Case, bool) {
-	features := s.options.Space.storeFeatures()
-	if features == nil {
-		return Case{}, false
-	}
-	c, valid := s.options.Space.storeCase(random, func(random *rand.Rand) scenarios.Scenario {
-		return storecase.Burst(*features, random)
-	})
+	c, valid := s.options.Space.storeCase(random, storecase.Burst)
 	if !valid {
 		return c, false
 	}
@@ -71,12 +66,8 @@ func around(random *rand.Rand) float64 {
 // after. A server changes its behaviour then, and faults of random lengths seldom end near that moment.
 func (s *Search) drawTimedStore(random *rand.Rand) (Case, bool) {
 	space := s.options.Space
-	features := space.storeFeatures()
-	if features == nil {
-		return Case{}, false
-	}
-	c, valid := space.storeCase(random, func(random *rand.Rand) scenarios.Scenario {
-		drawn := storecase.DrawFor(*features, seconds(random, 18, 24), random)
+	c, valid := space.storeCase(random, func(features store.Features, random *rand.Rand) scenarios.Scenario {
+		drawn := storecase.DrawFor(features, seconds(random, 18, 24), random)
 		drawn.Load.OperationsPerSecond = min(drawn.Load.OperationsPerSecond, 15)
 		if features.Leases {
 			storecase.HoldLeases(&drawn)
@@ -89,7 +80,7 @@ func (s *Search) drawTimedStore(random *rand.Rand) (Case, bool) {
 	deadlines := fit.DeadlinesOf(space.system(), c.Scenario)
 	// After four timeouts even a split vote has been resolved, and the new leader has done some work.
 	timer := seeded.Pick(random, 1, time.Duration(4)) * deadlines.Election
-	if features.Leases {
+	if space.storeFeatures().Leases {
 		timer = seeded.Pick(random, timer, deadlines.Lease, deadlines.Lease)
 	}
 	for end := c.Until; ; { // from the end, for as long as another fault fits
@@ -143,16 +134,12 @@ func (s *Search) oneFault(c *Case, from, to time.Duration, random *rand.Rand) sc
 func (s *Search) drawStoreCatchUp(random *rand.Rand) (Case, bool) {
 	space := s.options.Space
 	space.shortLog = true
-	features := space.storeFeatures()
-	if features == nil {
-		return Case{}, false
-	}
-	features.RemovesFrom = 0
-	c, valid := space.storeCase(random, func(random *rand.Rand) scenarios.Scenario {
+	c, valid := space.storeCase(random, func(features store.Features, random *rand.Rand) scenarios.Scenario {
+		features.RemovesFrom = 0
 		busy := space.catchUpTime(random)
-		drawn := storecase.DrawFor(*features, busy, random)
+		drawn := storecase.DrawFor(features, busy, random)
 		for drawn.Cluster.Nodes == 1 {
-			drawn = storecase.DrawFor(*features, busy, random)
+			drawn = storecase.DrawFor(features, busy, random)
 		}
 		drawn.Load.WatchFor = 0
 		return drawn
