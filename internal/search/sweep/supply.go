@@ -5,7 +5,10 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
+
+	"muster/model/sleep"
 )
 
 // A piece holds 1/shares of the remaining seeds, at most maxSeeds. Pieces thus shrink towards the end, and workers
@@ -42,11 +45,9 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 			p := piece{Build: plan.Build, Tasks: group}
 			for i := range count {
 				seed := plan.First + uint64(at+i)
-				for _, task := range group {
-					if !done.has(Job{task, seed}) {
-						p.Seeds = append(p.Seeds, seed)
-						break
-					}
+				isMissing := func(task Task) bool { return !done.has(Job{task, seed}) }
+				if slices.ContainsFunc(group, isMissing) {
+					p.Seeds = append(p.Seeds, seed)
 				}
 			}
 			if len(p.Seeds) == 0 {
@@ -74,9 +75,7 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 // await polls the counts of waiting and taken pieces, starting after pause, until ready returns true.
 func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiting, taken int) bool) (err error) {
 	for is := false; !is && err == nil; pause = longestPause {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return context.Cause(ctx)
 		}
 		err = q.retry(ctx, retryTimeout, func(ctx context.Context) error {

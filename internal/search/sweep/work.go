@@ -10,6 +10,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
+
+	"muster/model/sleep"
 )
 
 // Worker configures Queue.Work.
@@ -223,16 +225,11 @@ func (q *Queue) missing(ctx context.Context, w Worker, results jetstream.Stream,
 
 // heartbeat reports to the queue that a piece is in progress, until stop is called.
 func heartbeat(message jetstream.Msg) (stop func()) {
-	over := make(chan struct{})
+	ctx, stop := context.WithCancel(context.Background())
 	go func() {
-		for {
-			select {
-			case <-time.After(5 * time.Second):
-				message.InProgress()
-			case <-over:
-				return
-			}
+		for sleep.For(ctx, 5*time.Second) {
+			message.InProgress()
 		}
 	}()
-	return func() { close(over) }
+	return stop
 }
