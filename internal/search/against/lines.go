@@ -1,6 +1,7 @@
 package against
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -43,10 +44,7 @@ func (c *comparison) locateFindings(ctx context.Context, r *regression.Report) {
 			}
 			located++
 			clearest := slices.MinFunc(ofCase, func(a, b *pair) int {
-				if a.Diverged() != b.Diverged() {
-					return trueFirst(a.Diverged(), b.Diverged())
-				}
-				return trueFirst(a.seed == f.Seed, b.seed == f.Seed)
+				return cmp.Or(trueFirst(a.Diverged(), b.Diverged()), trueFirst(a.seed == f.Seed, b.seed == f.Seed))
 			})
 			if lines := c.suspectLines(ctx, clearest); len(lines) > 0 {
 				findings[i].Lines = lines

@@ -42,7 +42,10 @@ func (c *comparison) report(ctx context.Context, ended error) error {
 	unsaved := c.describeDifferences(ctx, &r)
 	c.locateFindings(ctx, &r)
 	ctx = context.WithoutCancel(ctx)
-	unsaved = cmp.Or(unsaved, c.keepFindings(ctx, &r), c.keepOtherFailures(ctx, &r))
+	for _, f := range r.Findings() {
+		unsaved = cmp.Or(unsaved, c.keepFinding(ctx, f))
+	}
+	unsaved = cmp.Or(unsaved, c.keepOtherFailures(ctx, &r))
 	why := outOfTime
 	if ended != nil {
 		why = "the comparison ended early"
@@ -194,14 +197,6 @@ func (c *comparison) keep(ctx context.Context, of *candidate, seed uint64) (repl
 	j := c.job(of, seed)
 	result := c.rerun(ctx, c.builds.changed, j)
 	return result.Run.Replay, j.Folder, result.Err
-}
-
-// keepFindings saves the worst run of each finding.
-func (c *comparison) keepFindings(ctx context.Context, r *regression.Report) (err error) {
-	for _, f := range r.Findings() {
-		err = cmp.Or(err, c.keepFinding(ctx, f))
-	}
-	return err
 }
 
 // baseFolder holds the runs of the base, within the comparison's folder.

@@ -112,13 +112,11 @@ func (b *builds) trials(
 func (b *builds) equivalents(
 	ctx context.Context, programs *simulated.Programs, of *candidate, seed uint64,
 ) ([]scenarios.Scenario, error) {
-	if !of.trial.hasSite() {
+	isOwnSurvey := of.trial.hasSite() && programs == b.Changed && seed == of.trial.seed
+	if !of.trial.hasSite() || isOwnSurvey {
 		return []scenarios.Scenario{of.scenario}, nil
 	}
 	t := *of.trial
-	if programs == b.Changed && seed == t.seed {
-		return []scenarios.Scenario{of.scenario}, nil
-	}
 	t.seed = seed
 	all, err := b.trials(ctx, programs, t, 1)
 	var found []scenarios.Scenario

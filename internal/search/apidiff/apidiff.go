@@ -45,18 +45,10 @@ type Comparison struct {
 	grammar *requests.Cluster
 }
 
-// Supports returns an error that says why programs cannot be compared by their API, or nil.
-func Supports(programs *simulated.Programs) error {
-	if !programs.SpeaksNacos() {
-		return errors.New("the nodes do not speak the API of Nacos")
-	}
-	return nil
-}
-
-// New returns a comparison. It boots nothing yet. The error is that of Supports.
+// New returns a comparison, or an error if the programs cannot be compared by their API. It boots nothing yet.
 func New(o Options) (*Comparison, error) {
-	if err := cmp.Or(Supports(o.Base), Supports(o.Changed)); err != nil {
-		return nil, err
+	if !o.Base.SpeaksNacos() || !o.Changed.SpeaksNacos() {
+		return nil, errors.New("the nodes do not speak the API of Nacos")
 	}
 	cluster := scenarios.Cluster{Nodes: nodes}
 	if o.Profile != "" {

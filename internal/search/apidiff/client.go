@@ -83,8 +83,8 @@ type client struct {
 	// ids holds the id of the latest connection with each name, and aliases replace the ids and ports of all.
 	ids     map[string]string
 	aliases []alias
-	// datagrams is nil until the sequence subscribes over UDP.
-	datagrams *datagrams
+	// datagrams holds the pushes over UDP. It is nil until the sequence subscribes that way, as a 1.x client does.
+	datagrams *inbox
 }
 
 // alias replaces what a node or the machine has generated.

@@ -10,9 +10,6 @@ import (
 	"muster/model/difference"
 )
 
-// datagrams holds the pushes that a sequence gets as a 1.x client.
-type datagrams struct{ inbox }
-
 // listen starts to receive and acknowledge pushes over UDP, unless the client already does.
 func (c *client) listen() error {
 	if c.datagrams != nil {
@@ -22,7 +19,7 @@ func (c *client) listen() error {
 	if err != nil {
 		return err
 	}
-	c.datagrams = &datagrams{}
+	c.datagrams = &inbox{}
 	c.start(func() {
 		content := make([]byte, 64<<10)
 		for c.await(never, socket.Readable) == nil {
