@@ -114,6 +114,7 @@ func newExploreCommand() *cobra.Command {
 	queueFlags(command, &queue, "a NATS server through which to share the corpus")
 	flags.BoolVar(&compare.Again, "again", false, "with --against: ignore what earlier comparisons have cached")
 	againstFlag(command, &compare, []string{"queue", "reach", "reached", "patience"}, []string{"again"})
+	refuseFlag(command, "hunt", "name the server with --registry, as in: --registry etcd")
 	flags.Lookup("protocol").Usage = "the clients' `protocol`: http or grpc (default: both)"
 	flags.Lookup("profile").Usage = "the Nacos `version` that nodes imitate: nacos1 or nacos2 (default: both)"
 	return command

@@ -255,12 +255,7 @@ func repeatedFlags(command *cobra.Command, c *test.Command) (all []string) {
 
 // addOwnFlags adds the flags of the tests to their arguments, and notes those that may be misspelt flags of muster.
 func addOwnFlags(command *cobra.Command, c *test.Command) {
-	var known []string
-	command.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			known = append(known, "--"+f.Name)
-		}
-	})
+	known := visibleFlags(command)
 	own := command.Flags().Lookup(forTests).Value.(pflag.SliceValue).GetSlice()
 	c.Arguments, c.Doubtful = slices.Concat(own, c.Arguments), map[string]error{}
 	for _, argument := range own {

@@ -134,12 +134,7 @@ func (s Search) options(d system.Description) (explore.Options, error) {
 	return options, cmp.Or(s.checkLimit(), space.Validate())
 }
 
-func (s Search) seed() uint64 {
-	if s.Seed == nil {
-		return 1
-	}
-	return *s.Seed
-}
+func (s Search) seed() uint64 { return *cmp.Or(s.Seed, new(uint64(1))) }
 
 func (s Search) checkLimit() error {
 	if s.Limit <= 0 {

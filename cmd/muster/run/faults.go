@@ -40,15 +40,6 @@ func supported(kind run.Kind) bool {
 			kind.Family() != run.MembershipFamily
 }
 
-// hasSides reports whether a kind acts between groups of machines.
-func hasSides(kind run.Kind) bool {
-	switch kind.Fault().Names {
-	case run.NamesSides, run.NamesDirection, run.NamesLinks:
-		return true
-	}
-	return false
-}
-
 // FaultKinds returns the kinds of fault that a Simulation can inject, in the order of run.Kinds.
 func FaultKinds() []string {
 	var names []string
@@ -93,19 +84,19 @@ func parseFault(text string, machines []machine) (fault, error) {
 		}
 	}
 	parts := []string{targets}
-	switch {
+	switch naming := f.kind.Fault().Names; {
 	case !f.kind.Known():
 		return fault{}, fmt.Errorf("unknown fault %q; %s", name, spelling.Hint(name, FaultKinds()))
 	case !supported(f.kind):
 		return fault{}, fmt.Errorf(
 			"fault %q needs settings that only a scenario can give; choose one of %s",
 			name, strings.Join(FaultKinds(), ", "))
-	case f.kind.Fault().Names == run.NamesNobody:
+	case naming == run.NamesNobody:
 		if targets != "" {
 			return fault{}, fmt.Errorf("%s applies to the whole network and takes no machines", name)
 		}
 		return f, nil
-	case hasSides(f.kind):
+	case naming == run.NamesSides, naming == run.NamesDirection, naming == run.NamesLinks:
 		if parts = strings.Split(targets, "/"); len(parts) != 2 {
 			return fault{}, fmt.Errorf("%s needs two sides separated by a slash, such as %[1]s:1/2,3", f.kind)
 		}
@@ -113,9 +104,8 @@ func parseFault(text string, machines []machine) (fault, error) {
 	for _, part := range parts {
 		var side []string
 		for name := range strings.SplitSeq(part, ",") {
-			if name == string(scenarios.All) && len(parts) == 1 &&
-				!slices.ContainsFunc(machines, func(m machine) bool { return m.name == name }) {
-				side = preemptAll(machines).sides[0]
+			if name == string(scenarios.All) && len(parts) == 1 && !slices.Contains(namesOf(machines), name) {
+				side = namesOf(machines)
 				break
 			}
 			found, err := findMachine(name, machines)
@@ -147,11 +137,14 @@ func parseScheduling(kind run.Kind, text string) (m scenarios.Parameters, err er
 
 // preemptAll returns the fault of --preempt.
 func preemptAll(machines []machine) fault {
-	var all []string
+	return fault{text: string(run.KindPreempt), kind: run.KindPreempt, sides: [][]string{namesOf(machines)}}
+}
+
+func namesOf(machines []machine) (names []string) {
 	for _, m := range machines {
-		all = append(all, m.name)
+		names = append(names, m.name)
 	}
-	return fault{text: string(run.KindPreempt), kind: run.KindPreempt, sides: [][]string{all}}
+	return names
 }
 
 // findMachine finds a machine by number or name.
@@ -159,12 +152,9 @@ func findMachine(text string, machines []machine) (string, error) {
 	if number, err := strconv.Atoi(text); err == nil && number >= 1 && number <= len(machines) {
 		return machines[number-1].name, nil
 	}
-	var names []string
-	for _, m := range machines {
-		if m.name == text {
-			return text, nil
-		}
-		names = append(names, m.name)
+	names := namesOf(machines)
+	if slices.Contains(names, text) {
+		return text, nil
 	}
 	return "", fmt.Errorf("unknown machine %q; give a number from 1 to %d, or one of %s",
 		text, len(machines), strings.Join(names, ", "))

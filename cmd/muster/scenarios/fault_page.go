@@ -100,19 +100,19 @@ other times or another load than it has in the catalog.
 
 `
 
-// families lists the fault families with their headings.
+// families lists the fault families with their headings, and the notes that follow their tables.
 var families = []struct {
-	family run.Family
-	title  string
+	family      run.Family
+	title, note string
 }{
-	{run.NetworkFamily, "Network"},
-	{run.ClockFamily, "Clocks"},
-	{run.MachineFamily, "Machines and their programs"},
-	{run.SchedulingFamily, "Goroutines"},
-	{run.DiskFamily, "Disks"},
-	{run.MembershipFamily, "Membership changes"},
-	{run.DefectFamily, "Failpoints"},
-	{run.OperationFamily, "Routine operations"},
+	{run.NetworkFamily, "Network", cutsNote},
+	{run.ClockFamily, "Clocks", ""},
+	{run.MachineFamily, "Machines and their programs", ""},
+	{run.SchedulingFamily, "Goroutines", sitesNote},
+	{run.DiskFamily, "Disks", disksNote},
+	{run.MembershipFamily, "Membership changes", ""},
+	{run.DefectFamily, "Failpoints", ""},
+	{run.OperationFamily, "Routine operations", operationsNote},
 }
 
 // WriteFaultPage writes the page as Markdown.
@@ -127,16 +127,7 @@ func WriteFaultPage(w io.Writer) error {
 				page.WriteString(faultRow(fault))
 			}
 		}
-		switch f.family {
-		case run.NetworkFamily:
-			page.WriteString(cutsNote)
-		case run.SchedulingFamily:
-			page.WriteString(sitesNote)
-		case run.DiskFamily:
-			page.WriteString(disksNote)
-		case run.OperationFamily:
-			page.WriteString(operationsNote)
-		}
+		page.WriteString(f.note)
 	}
 	page.WriteString(liveHeading + markdown.Header("kinds", "why"))
 	writeSkipped(&page)

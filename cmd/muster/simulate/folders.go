@@ -187,10 +187,7 @@ func refreshOutdated(ctx context.Context, out string) {
 // failure. It skips unreadable runs, since this command was not asked about them.
 func withEarlier(out string, folders []run.Folder) []run.Folder {
 	all := slices.Clone(folders)
-	found, err := run.Find(out)
-	if err != nil {
-		return all
-	}
+	found, _ := run.Find(out) // there may be none
 	for _, folder := range found {
 		explains := strings.HasSuffix(string(folder), explanation.ReducedSuffix) // its run's report links to it
 		if explains || slices.Contains(folders, folder) {
