@@ -50,17 +50,11 @@ type ScenarioSet struct {
 }
 
 func (s ScenarioSet) verdict(property verdict.Property) (VerdictSet, bool) {
-	if at := slices.IndexFunc(s.Verdicts, func(v VerdictSet) bool { return v.Property == property }); at >= 0 {
-		return s.Verdicts[at], true
-	}
-	return VerdictSet{}, false
+	return firstOf(s.Verdicts, func(v VerdictSet) bool { return v.Property == property })
 }
 
 func (s ScenarioSet) figure(name string) (FigureSet, bool) {
-	if at := slices.IndexFunc(s.Figures, func(f FigureSet) bool { return f.Name == name }); at >= 0 {
-		return s.Figures[at], true
-	}
-	return FigureSet{}, false
+	return firstOf(s.Figures, func(f FigureSet) bool { return f.Name == name })
 }
 
 // VerdictSet counts a property's outcomes over the seeds.
@@ -166,7 +160,7 @@ func (s *ScenarioSet) measure(f measure.Figure, format int) {
 func (f FigureSet) isRedefined() bool { return f.redefined != "" }
 
 func (s ScenarioSet) title() string {
-	return setTitle(s.Scenario, s.Stage, s.Profile, s.Protocol, s.Nodes)
+	return setup{s.Scenario, s.Stage, s.Profile, s.Protocol, s.Nodes}.title()
 }
 
 // WriteBaseline summarizes run folders in a file for ReadBaseline. It writes atomically.

@@ -50,7 +50,7 @@ func (r Result) briefWithNotes() brief.Brief {
 }
 
 // title names the run: "calm [registry: etcd@3.6.16] seed 1".
-func (r Result) title() string { return groups([]Result{r})[0].title() + " seed " + r.Seed() }
+func (r Result) title() string { return r.setup().title() + " seed " + r.Seed() }
 
 // lastRows returns the path of the report, and the commands to run next if the run has failed.
 func (r Result) lastRows(b brief.Brief) (rows []brief.Row) {

@@ -22,16 +22,14 @@ import (
 //
 // All tests together stay within regression.FalseAlarm, whichever seeds the sides have.
 func Compare(base, changed Set) Comparison {
-	c := setComparison{
-		batch: regression.Batch{FalseAlarm: regression.FalseAlarm}, figures: map[string][]regression.Seeded{},
-	}
+	c := setComparison{batch: regression.Batch{FalseAlarm: regression.FalseAlarm}}
 	c.match(base, changed)
 	for _, m := range c.matches {
 		c.compareVerdicts(m)
 		c.compareFigures(m)
 	}
-	for _, name := range c.figureNames {
-		c.batch.TestAcross(c.figures[name])
+	for _, same := range groupedBy(c.figures, func(s regression.Seeded) string { return s.Name }) {
+		c.batch.TestAcross(same)
 	}
 	moreBase, moreChanged := c.batch.Decide()
 	r := c.report()
@@ -53,9 +51,8 @@ type setComparison struct {
 	series     []*regression.Series
 	// sharedFailures are the series of the verdicts that fail on both sides.
 	sharedFailures []*regression.Series
-	// figures holds each figure in all scenarios. figureNames has its keys in order of first appearance.
-	figures     map[string][]regression.Seeded
-	figureNames []string
+	// figures holds the figures of all scenarios.
+	figures []regression.Seeded
 	// sidenotes maps each to the titles of its scenarios.
 	sidenotes map[sidenote]*[]string
 }
@@ -162,10 +159,7 @@ func (c *setComparison) testFigure(m match, figure *regression.Series) {
 	if len(figure.Base) == len(m.base.Seeds) && len(figure.Changed) == len(m.changed.Seeds) {
 		s.Seeds = fmt.Sprint(onePerSeed(m.base, m.base.Seeds), onePerSeed(m.changed, m.changed.Seeds))
 	}
-	if c.figures[s.Name] == nil {
-		c.figureNames = append(c.figureNames, s.Name)
-	}
-	c.figures[s.Name] = append(c.figures[s.Name], s)
+	c.figures = append(c.figures, s)
 	if !slices.Equal(figure.Base, figure.Changed) {
 		c.batch.TestFigure(s)
 	}

@@ -94,10 +94,8 @@ func (c *setComparison) find(title string) match {
 
 // folderOf returns the folder of the run with a seed, or "" if there is none.
 func (s ScenarioSet) folderOf(seed uint64) run.Folder {
-	if at := slices.IndexFunc(s.results, func(r Result) bool { return r.Run.Seed == seed }); at >= 0 {
-		return s.results[at].Folder
-	}
-	return ""
+	r, _ := firstOf(s.results, func(r Result) bool { return r.Run.Seed == seed })
+	return r.Folder
 }
 
 // addSidenotes adds the omissions and notes. Each names its scenarios, unless it applies to all.

@@ -40,18 +40,13 @@ const ComparisonFile = "comparison.html"
 type shownComparison struct {
 	Comparison
 	Headline, Mood string
-	findings       []numberedFinding
-	// laterCaveats are those that Headline lacks, and unconfirmed are the suspicions that findings lacks.
+	// suspected are the suspicions that get a section, before those of the regressions.
+	suspected []regression.Finding
+	// laterCaveats are those that Headline lacks, and unconfirmed are the other suspicions.
 	laterCaveats []string
 	unconfirmed  []regression.Finding
 	// dir is the folder at which links start. If it is empty, they are the paths of the runs.
 	dir string
-}
-
-// numberedFinding is a regression with its number from 1, or a suspicion with 0.
-type numberedFinding struct {
-	regression.Finding
-	number int
 }
 
 // links returns the links to a part of the reports of two runs, as far as those exist.
@@ -107,11 +102,10 @@ func (c Comparison) shown() shownComparison {
 	if c.Exact.Fails() {
 		s.Mood = "bad"
 	}
-	var suspicions []regression.Finding
 	if c.Outcome != regression.Undecided {
 		s.Decide = ""
 	} else if c.Cases > 0 {
-		suspicions = c.Suspicions[:min(len(c.Suspicions), maxSuspicions)]
+		s.suspected = c.Suspicions[:min(len(c.Suspicions), maxSuspicions)]
 	}
 	if c.WorseSuspicion() {
 		lead := c.Suspicions[0]
@@ -119,12 +113,9 @@ func (c Comparison) shown() shownComparison {
 		if lead.Series[0].Failure == nil {
 			lead.Evidence = ""
 		}
-		suspicions = []regression.Finding{lead}
+		s.suspected = []regression.Finding{lead}
 	}
-	s.unconfirmed = c.Suspicions[len(suspicions):]
-	for i, f := range slices.Concat(suspicions, c.Regressions) {
-		s.findings = append(s.findings, numberedFinding{f, max(0, i+1-len(suspicions))})
-	}
+	s.unconfirmed = c.Suspicions[len(s.suspected):]
 	return s
 }
 

@@ -37,11 +37,8 @@ func readBeforeAndAfter(f regression.Finding) (b beforeAndAfter) {
 	}
 	var events []string
 	b.After, events = worstHarm(after, f)
-	before, hasBase := readKept(f.BaseFolder)
-	if hasBase {
+	if before, hasBase := readKept(f.BaseFolder); hasBase {
 		b.Before, _ = worstHarm(before, f)
-	}
-	if hasBase {
 		b.Table = contrasted(before.Figures.Account, after.Figures.Account)
 	}
 	b.Faults = sentences(events...)

@@ -33,11 +33,11 @@ const maxSuspicions, maxDifferences, maxUnreached = 3, 3, 5
 
 // Sections returns the parts of the comparison, the most important first.
 func (s shownComparison) Sections() (all []passage) {
-	for i, f := range s.findings {
-		one := s.ofFinding(f.Finding)
-		one.Label, one.Mood, one.IsFirst = "Suspected, not confirmed", "unsure", i == 0 || f.number == 1
-		if f.number > 0 {
-			one.Label, one.Mood = fmt.Sprint("Regression ", f.number), "bad"
+	for i, f := range slices.Concat(s.suspected, s.Regressions) {
+		one, number := s.ofFinding(f), i+1-len(s.suspected)
+		one.Label, one.Mood, one.IsFirst = "Suspected, not confirmed", "unsure", i == 0 || number == 1
+		if number > 0 {
+			one.Label, one.Mood = fmt.Sprint("Regression ", number), "bad"
 		}
 		all = append(all, one)
 	}

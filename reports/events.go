@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,7 +33,8 @@ func (s *shownRun) tables() (members, events []shownEvent, leftOut int) {
 		case e.Name == run.EventMemberState:
 			members = append(members, shownEvent{
 				T: e.T, Node: e.Machine, Name: s.nodeName(e.Text("member")) + " is " + e.Text("state"),
-				Text: s.attributes(e, "member", "state"), Mood: memberMood(e.Text("state")), Count: 1,
+				Text: s.attributes(e, "member", "state"), Mood: cmp.Or(memberMoods[e.Text("state")], "unsure"),
+				Count: 1,
 			})
 		case notable(e.Name):
 			row := shownEvent{T: e.T, Node: e.Machine, Name: e.Name, Text: s.attributes(e), Count: 1}
@@ -76,15 +78,8 @@ func notable(name string) bool {
 	return strings.Contains(name, ".") && !strings.ContainsAny(name, " :") && !strings.HasSuffix(name, ".")
 }
 
-func memberMood(state string) string {
-	switch state {
-	case "UP":
-		return "good"
-	case "DOWN":
-		return "bad"
-	}
-	return "unsure"
-}
+// memberMoods holds the CSS classes of the states that are certain.
+var memberMoods = map[string]string{"UP": "good", "DOWN": "bad"}
 
 // attributes formats an event's attributes, sorted by name. It omits the empty attributes, the standard attributes, and
 // the attributes that the parameter but names. Node addresses get the node's name.

@@ -8,33 +8,38 @@ import (
 	"muster/checker/verdict"
 )
 
-// group holds the runs that share scenario, stage, profile, protocol and nodes, sorted by seed.
-type group struct {
-	scenario, stage, profile, protocol, nodes string
-	claim                                     string
-	results                                   []Result
+// setup is what the runs of a group share.
+type setup struct{ scenario, stage, profile, protocol, nodes string }
+
+func (r Result) setup() setup {
+	return setup{r.Run.Scenario, r.Run.Stage, r.Run.Profile, r.Run.Protocol, r.Nodes()}
 }
 
-func (g group) title() string { return setTitle(g.scenario, g.stage, g.profile, g.protocol, g.nodes) }
+// group holds the runs that have one setup, sorted by seed.
+type group struct {
+	setup
+	claim   string
+	results []Result
+}
 
 // The stage and the profile that names leave out.
 const defaultStage, defaultProfile = "simulated", "nacos2"
 
-// setTitle returns the scenario's name, followed by whatever differs from the defaults: simulated, nacos2, HTTP, and
+// title returns the scenario's name, followed by whatever differs from the defaults: simulated, nacos2, HTTP, and
 // muster's own nodes without defects.
-func setTitle(scenario, stage, profile, protocol, nodes string) string {
-	title := scenario
-	if stage != defaultStage && stage != "" {
-		title += " (" + stage + ")"
+func (s setup) title() string {
+	title := s.scenario
+	if s.stage != defaultStage && s.stage != "" {
+		title += " (" + s.stage + ")"
 	}
-	if profile != defaultProfile && profile != "" {
-		title += " [" + profile + "]"
+	if s.profile != defaultProfile && s.profile != "" {
+		title += " [" + s.profile + "]"
 	}
-	if protocol != "" {
-		title += " [" + protocol + "]"
+	if s.protocol != "" {
+		title += " [" + s.protocol + "]"
 	}
-	if nodes != "" {
-		title += " [" + nodes + "]"
+	if s.nodes != "" {
+		title += " [" + s.nodes + "]"
 	}
 	return title
 }
@@ -49,14 +54,8 @@ func groups(results []Result) []group {
 			cmp.Compare(a.Run.Seed, b.Run.Seed), cmp.Compare(a.Folder, b.Folder))
 	})
 	var all []group
-	for _, r := range sorted {
-		if n := len(all); n > 0 && all[n-1].has(r) {
-			all[n-1].results = append(all[n-1].results, r)
-			continue
-		}
-		all = append(all, group{
-			r.Run.Scenario, r.Run.Stage, r.Run.Profile, r.Run.Protocol, r.Nodes(), r.testedClaim(), []Result{r},
-		})
+	for _, same := range groupedBy(sorted, Result.setup) {
+		all = append(all, group{same[0].setup(), same[0].testedClaim(), same})
 	}
 	return all
 }
@@ -72,12 +71,6 @@ func (g group) label(index int) string {
 	return r.Seed()
 }
 
-// has reports whether a run is one of the group's.
-func (g group) has(r Result) bool {
-	return g.scenario == r.Run.Scenario && g.stage == r.Run.Stage && g.profile == r.Run.Profile &&
-		g.protocol == r.Run.Protocol && g.nodes == r.Nodes()
-}
-
 // properties returns the properties judged in any run of the group.
 func (g group) properties() []verdict.Property {
 	seen := map[verdict.Property]bool{}
@@ -90,12 +83,7 @@ func (g group) properties() []verdict.Property {
 }
 
 func (r Result) verdict(property verdict.Property) (verdict.Verdict, bool) {
-	for _, v := range r.Verdicts {
-		if v.Property == property {
-			return v, true
-		}
-	}
-	return verdict.Verdict{}, false
+	return firstOf(r.Verdicts, func(v verdict.Verdict) bool { return v.Property == property })
 }
 
 // takeCommonTitle removes from the titles of several groups what all of them have, and returns it.
@@ -103,7 +91,8 @@ func takeCommonTitle(all []group) string {
 	if len(all) < 2 {
 		return ""
 	}
-	shared := group{stage: all[0].stage, profile: all[0].profile, protocol: all[0].protocol, nodes: all[0].nodes}
+	shared := group{setup: all[0].setup}
+	shared.scenario = ""
 	parts := func(g *group) []*string { return []*string{&g.stage, &g.profile, &g.protocol, &g.nodes} }
 	for at, part := range parts(&shared) {
 		if slices.ContainsFunc(all, func(g group) bool { return *parts(&g)[at] != *part }) {

@@ -79,7 +79,7 @@ type indexCell struct {
 
 // indexOf returns the index. isRunning is set if another command is still making runs.
 func indexOf(out string, results []Result, isRunning bool) (p indexPage, _ error) {
-	results, unfinished := splitUnfinished(results)
+	unfinished, results := partition(results, Result.isUnfinished)
 	count, omitted, err := overviewOf(results, out)
 	if err != nil {
 		return p, err

@@ -11,17 +11,9 @@ import (
 // A command marks its runs as unfinished before it makes them, because it may be killed. So the files of a run that
 // is in progress look like those of an interrupted one. Only the lock of its folder tells them apart.
 
-// splitUnfinished separates the runs that have not ended. One in which a violation has been found already counts as a
-// result.
-func splitUnfinished(results []Result) (finished, unfinished []Result) {
-	for _, r := range results {
-		if r.Run.Ending().Kind == run.Unfinished && len(r.violated()) == 0 {
-			unfinished = append(unfinished, r)
-		} else {
-			finished = append(finished, r)
-		}
-	}
-	return finished, unfinished
+// isUnfinished reports whether a run has not ended. One in which a violation has been found already counts as a result.
+func (r Result) isUnfinished() bool {
+	return r.Run.Ending().Kind == run.Unfinished && len(r.violated()) == 0
 }
 
 // forgetInterruptions removes what a command has recorded for the case that it is killed.

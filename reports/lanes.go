@@ -42,7 +42,7 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 		lane.Beliefs = append(lane.Beliefs, belief)
 		belief = plots.Belief{From: at, Leader: leader}
 	}
-	var absences []absence
+	var absences []plots.Stretch
 	var term float64
 	for _, e := range s.eventsOf(node) {
 		if e.Machine != node && e.Machine != "" {
@@ -61,9 +61,9 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 			if end-e.T < settling {
 				continue
 			}
-			absences = append(absences, absence{from: e.T, state: plots.Down})
+			absences = append(absences, downFrom(e.T))
 		case run.EventRaftState:
-			change(e.T, raftState(e.Text("state")), termOf(e))
+			change(e.T, raftStates[e.Text("state")], termOf(e))
 			term = e.Number("term")
 		case run.EventRaftLeader:
 			believe(e.T, slices.Index(nodes, s.nodeName(e.Text("leader"))))
@@ -78,11 +78,13 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 	change(end, plots.Running, "")
 	believe(end, -1)
 	if len(starts) > 0 && starts[0] > settling {
-		absences = append(absences, absence{from: 0, state: plots.Down})
+		absences = append(absences, downFrom(0))
 	}
 	absences = append(absences, s.absencesOf(node)...)
-	for i := range absences {
-		absences[i] = absences[i].endedBy(starts, end)
+	for i, a := range absences {
+		if a.Until <= 0 {
+			absences[i].Until = nextStart(starts, a.From, end)
+		}
 	}
 	addAbsences(&lane, absences)
 	return lane
@@ -92,7 +94,7 @@ func (s *shownRun) lane(node string, nodes []string) plots.Lane {
 // are derived from the plan.
 func (s *shownRun) eventsOf(node string) (events []run.NodeEvent) {
 	for _, e := range s.events {
-		isElection := e.Name == run.EventRaftState && raftState(e.Text("state")) == plots.Leader
+		isElection := e.Name == run.EventRaftState && raftStates[e.Text("state")] == plots.Leader
 		if e.Machine == node || isElection {
 			events = append(events, e)
 		}
@@ -132,64 +134,44 @@ func termOf(e run.NodeEvent) string {
 	return fmt.Sprintf("term %.0f", e.Number("term"))
 }
 
-// raftState parses a logged state.
-func raftState(text string) plots.State {
-	switch text {
-	case "leader":
-		return plots.Leader
-	case "candidate":
-		return plots.Candidate
-	case "follower":
-		return plots.Follower
-	}
-	return plots.Running
+// raftStates holds the states by their logged names. Any other name gives the zero value, plots.Running.
+var raftStates = map[string]plots.State{
+	"leader": plots.Leader, "candidate": plots.Candidate, "follower": plots.Follower,
 }
 
-// absence is a time in which a node does not run.
-type absence struct {
-	from, until time.Duration // until is zero if the node's next start ends it
-	state       plots.State
+// downFrom returns an absence, which is a stretch in which a node does not run. Its Until is zero, because the node's
+// next start ends it.
+func downFrom(at time.Duration) plots.Stretch {
+	return plots.Stretch{From: at, State: plots.Down, Text: "down"}
 }
 
 // absencesOf returns the faults that stopped a node.
-func (s *shownRun) absencesOf(node string) []absence {
-	var all []absence
+func (s *shownRun) absencesOf(node string) []plots.Stretch {
+	var paused, down []plots.Stretch
 	for i, injection := range s.plan.Injections {
-		if !stops(injection, node) {
-			continue
+		switch {
+		case !stops(injection, node):
+		case injection.Kind.Has(run.Pauses): // its end leaves no start in the node's log
+			paused = append(paused, plots.Stretch{
+				From: injection.At, Until: endOf(s.plan, i, s.timeline.Lasted), State: plots.Paused, Text: "paused",
+			})
+		default:
+			down = append(down, downFrom(injection.At))
 		}
-		stopped := absence{from: injection.At, state: plots.Down}
-		if injection.Kind.Has(run.Pauses) { // its end leaves no start in the node's log
-			stopped.until, stopped.state = endOf(s.plan, i, s.timeline.Lasted), plots.Paused
-		}
-		all = append(all, stopped)
 	}
-	isPause := func(a absence) bool { return a.state == plots.Paused }
-	pauses := slices.DeleteFunc(slices.Clone(all), func(a absence) bool { return !isPause(a) })
-	return append(pauses, slices.DeleteFunc(all, isPause)...) // a node that is both is shown as down
+	return append(paused, down...) // a node that is both is shown as down
 }
 
-// endedBy ends an open absence at the node's next start, or at end.
-func (a absence) endedBy(starts []time.Duration, end time.Duration) absence {
-	if a.until > 0 {
-		return a
+// nextStart returns the first of a node's starts from a time on, or else end.
+func nextStart(starts []time.Duration, from, end time.Duration) time.Duration {
+	if next, _ := slices.BinarySearch(starts, from); next < len(starts) {
+		return starts[next]
 	}
-	a.until = end
-	if next, _ := slices.BinarySearch(starts, a.from); next < len(starts) {
-		a.until = starts[next]
-	}
-	return a
-}
-
-func (a absence) text() string {
-	if a.state == plots.Paused {
-		return "paused"
-	}
-	return "down"
+	return end
 }
 
 // addAbsences lays absences over a lane, each over those before it. A node that is down has no belief.
-func addAbsences(lane *plots.Lane, absences []absence) {
+func addAbsences(lane *plots.Lane, absences []plots.Stretch) {
 	var covered, down []facts.Span
 	// visible returns the parts of a stretch that covered leaves.
 	visible := func(s plots.Stretch) (parts []plots.Stretch) {
@@ -200,14 +182,12 @@ func addAbsences(lane *plots.Lane, absences []absence) {
 	}
 	stretches := make([][]plots.Stretch, len(lane.Stretches)+len(absences))
 	for i, a := range slices.Backward(absences) {
-		period := facts.Span{From: a.from, To: max(a.from, a.until)}
-		stretches[len(lane.Stretches)+i] = visible(plots.Stretch{
-			From: a.from, Until: a.until, State: a.state, Text: a.text(),
-		})
+		period := facts.Span{From: a.From, To: max(a.From, a.Until)}
+		stretches[len(lane.Stretches)+i] = visible(a)
 		first := sort.Search(len(covered), func(n int) bool { return covered[n].To >= period.From })
 		met := period.Among(covered)
 		covered = slices.Replace(covered, first, first+len(met), facts.Joined(append(slices.Clip(met), period))...)
-		if a.state == plots.Down {
+		if a.State == plots.Down {
 			down = append(down, period)
 		}
 	}

@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 
 	"muster/checker/measure"
 	"muster/reports/brief"
@@ -11,16 +10,8 @@ import (
 // This file words the values that an operator has set and the registry has lost. No verdict need show them.
 
 // lostOverridesByKind groups a run's lost overrides, in the order of the first of each kind.
-func (r Result) lostOverridesByKind() (kinds [][]measure.LostOverride) {
-	for _, lost := range r.Figures.LostOverrides {
-		at := slices.IndexFunc(kinds, func(known []measure.LostOverride) bool { return known[0].Kind == lost.Kind })
-		if at < 0 {
-			at = len(kinds)
-			kinds = append(kinds, nil)
-		}
-		kinds[at] = append(kinds[at], lost)
-	}
-	return kinds
+func (r Result) lostOverridesByKind() [][]measure.LostOverride {
+	return groupedBy(r.Figures.LostOverrides, func(lost measure.LostOverride) string { return lost.Kind })
 }
 
 // lostLabel names a kind of loss: "weight lost".

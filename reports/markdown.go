@@ -141,17 +141,8 @@ func (r Result) summaryRow() (sign string, happened []string) {
 }
 
 // byEnding joins the group's runs that have failed in the same ways, or of which a summary says the same.
-func (g group) byEnding() (all [][]Result) {
-	places := map[string]int{}
-	for _, r := range g.results {
-		key := cmp.Or(r.failureKinds(), fmt.Sprint(r.summaryRow()))
-		if _, isSeen := places[key]; !isSeen {
-			places[key] = len(all)
-			all = append(all, nil)
-		}
-		all[places[key]] = append(all[places[key]], r)
-	}
-	return all
+func (g group) byEnding() [][]Result {
+	return groupedBy(g.results, func(r Result) string { return cmp.Or(r.failureKinds(), fmt.Sprint(r.summaryRow())) })
 }
 
 // seedsOf names the seeds of some runs: "seed 7", or "seeds 1-8".

@@ -197,22 +197,19 @@ func excuses(results []Result) (clauses []string) {
 		runs, cases int
 		longest     time.Duration
 	}
-	uses := map[verdict.Tolerance]use{}
+	var uses map[verdict.Tolerance]*use
 	for _, r := range results {
 		cases := map[verdict.Tolerance]int{}
 		for _, v := range r.Verdicts {
 			for _, e := range v.Excused {
-				u := uses[e.Tolerance]
+				u := entryOf(&uses, e.Tolerance)
 				u.longest = max(u.longest, e.Length)
-				uses[e.Tolerance] = u
 				cases[e.Tolerance] = max(cases[e.Tolerance], e.Count) // several properties may see one case
 			}
 		}
 		for name, count := range cases {
-			u := uses[name]
-			u.runs++
-			u.cases += count
-			uses[name] = u
+			uses[name].runs++
+			uses[name].cases += count
 		}
 	}
 	names := facts.SortedKeys(uses, func(a, b verdict.Tolerance) int {

@@ -132,18 +132,6 @@ func omissionsOf(results ...Result) (o omissions) {
 	return o
 }
 
-// splitOmissions returns the omissions that concern what the user has asked for, and the others.
-func (r Result) splitOmissions() (requested, others []run.Omission) {
-	for _, one := range r.Omitted {
-		if one.OfDefault {
-			others = append(others, one)
-		} else {
-			requested = append(requested, one)
-		}
-	}
-	return requested, others
-}
-
 // unpromised counts the default checks that the run's system does not allow.
 func (r Result) unpromised() (n int) {
 	for _, o := range r.Omitted {
@@ -214,14 +202,6 @@ func (o omissions) each(do func(key omissionKey, names, runs string)) {
 	}
 }
 
-// lines returns lines such as "not injected in 2 of 5 runs: crash, wipe (the reason)".
-func (o omissions) lines() (lines []string) {
-	o.each(func(key omissionKey, names, runs string) {
-		lines = append(lines, fmt.Sprintf("%s%s: %s (%s)", key.label(), runs, names, key.why))
-	})
-	return lines
-}
-
 // addTo adds a suite with a case for each line, unless nothing was left out. A gap is an error, and the other
 // cases are skipped.
 func (o omissions) addTo(all *junitSuites) {
@@ -245,8 +225,11 @@ func (o omissions) addTo(all *junitSuites) {
 }
 
 // OmissionLines returns a line for each kind of omission and reason, such as "not run: calm, split (the reason)".
-func OmissionLines(omitted []run.Omission) []string {
+func OmissionLines(omitted []run.Omission) (lines []string) {
 	var o omissions
 	o.add(omitted)
-	return o.lines()
+	o.each(func(key omissionKey, names, _ string) {
+		lines = append(lines, fmt.Sprintf("%s: %s (%s)", key.label(), names, key.why))
+	})
+	return lines
 }

@@ -78,14 +78,12 @@ func headline(r Result) (text, mood string) {
 
 // splitObjectives separates the verdicts on properties from those on objectives.
 func splitObjectives(verdicts []verdict.Verdict) (properties, objectives []verdict.Verdict) {
-	for _, v := range verdicts {
-		if v.Objective == nil {
-			properties = append(properties, v)
-		} else {
-			objectives = append(objectives, v)
-		}
-	}
-	return properties, objectives
+	return partition(verdicts, func(v verdict.Verdict) bool { return v.Objective == nil })
+}
+
+// hasObjectives reports whether the run has a verdict on an objective.
+func (r Result) hasObjectives() bool {
+	return slices.ContainsFunc(r.Verdicts, func(v verdict.Verdict) bool { return v.Objective != nil })
 }
 
 // urgency orders verdicts for a reader. Those below routine need attention.

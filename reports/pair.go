@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"muster/checker/account"
@@ -77,9 +76,7 @@ func clipped(base, changed string) (_, _ string) {
 // addTable adds a table of the entries that differ, if there are any.
 func (p *Pair) addTable(caption string, base, changed map[string]string) {
 	t := opening.Table{Head: []string{"base", "changed"}}
-	all := maps.Clone(base)
-	maps.Copy(all, changed)
-	for _, name := range slices.Sorted(maps.Keys(all)) {
+	for _, name := range difference.Keys(base, changed) {
 		if base[name] != changed[name] {
 			was, is := clipped(cmp.Or(base[name], "none"), cmp.Or(changed[name], "none"))
 			t.Rows = append(t.Rows, opening.Row{

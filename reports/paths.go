@@ -117,15 +117,11 @@ func (r Result) wholeBrief(maxHarms int) brief.Brief {
 		if yieldsToFailure || isRoutine(v) {
 			continue
 		}
-		if v.Objective == nil {
-			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: v.Property.Described(),
-			})
-		} else {
-			notable = append(notable, brief.Note{
-				Label: outcomeText(v), Text: fmt.Sprint(v.Property, " ", againstLimit(v)), IsGood: isMet,
-			})
+		text := v.Property.Described()
+		if v.Objective != nil {
+			text = fmt.Sprint(v.Property, " ", againstLimit(v))
 		}
+		notable = append(notable, brief.Note{Label: outcomeText(v), Text: text, IsGood: isMet})
 	}
 	b.Notes = slices.Concat(notable, b.Notes)
 	for _, note := range knownOf(r).Notes() {

@@ -59,8 +59,7 @@ func ReadResult(folder run.Folder) (Result, error) {
 	if result.Omitted, err = readOmitted(folder, judged.Verdicts); err != nil {
 		return Result{}, fmt.Errorf("reading what a run left out: %w", err)
 	}
-	_, objectives := splitObjectives(result.Verdicts)
-	result.Omitted = append(result.Omitted, notableChanges(r.Changes, len(objectives) > 0)...)
+	result.Omitted = append(result.Omitted, notableChanges(r.Changes, result.hasObjectives())...)
 	result.Tally, err = folder.ReadTally()
 	return result.asFamily(), err
 }
@@ -156,12 +155,7 @@ func placeOf(property verdict.Property) int {
 
 // Unexpected returns the verdicts that are not what the scenario expects.
 func (r Result) Unexpected() []verdict.Verdict {
-	var unexpected []verdict.Verdict
-	for _, v := range r.Verdicts {
-		if !v.AsExpected() {
-			unexpected = append(unexpected, v)
-		}
-	}
+	_, unexpected := partition(r.Verdicts, verdict.Verdict.AsExpected)
 	return unexpected
 }
 
@@ -227,30 +221,26 @@ func (r Result) subject() pair {
 // programs. It returns "" if they do not.
 func (r Result) Nodes() string {
 	var apart []string
+	add := func(label, value string) {
+		if value != "" {
+			apart = append(apart, label+value)
+		}
+	}
 	if r.Run.Options[run.OptionAsNacos] != "" {
 		apart = append(apart, strings.TrimSpace("as Nacos "+r.Run.Options[run.OptionNacosRelease]))
 	}
-	if defects := r.Defects(); defects != "" {
-		apart = append(apart, "broken on purpose: "+defects)
-	}
+	add("broken on purpose: ", r.Defects())
 	for _, option := range []string{run.OptionRegistry, run.OptionNode, run.OptionNext} {
 		if program := r.Run.Options[option]; program != "" {
-			apart = append(apart, option+": "+shortName(program))
+			add(option+": ", shortName(program))
 		}
 	}
 	if folder := r.Run.Options[run.OptionServerVersion]; checkout.Is(folder) {
-		apart = append(apart, "server: "+folder)
+		add("server: ", folder)
 	}
-
-	if shims := r.Run.Options[run.OptionShims]; shims != "" {
-		apart = append(apart, "shims: "+shims)
-	}
-	if tags := r.Run.Options[run.OptionTags]; tags != "" {
-		apart = append(apart, "build tags: "+tags)
-	}
-	if varied := r.Run.Varied.String(); varied != "" {
-		apart = append(apart, varied)
-	}
+	add("shims: ", r.Run.Options[run.OptionShims])
+	add("build tags: ", r.Run.Options[run.OptionTags])
+	add("", r.Run.Varied.String())
 	return strings.Join(apart, "; ")
 }
 

@@ -15,14 +15,8 @@ import (
 // newReview returns the review of the runs with objectives, and the other runs. It is nil unless several scenarios have
 // objectives. linkOf returns the address of a run's page, or "".
 func newReview(results []Result, linkOf func(Result) string) (_ *grid, others []Result) {
-	var reviewed []Result
-	for _, r := range results {
-		if _, objectives := splitObjectives(r.Verdicts); len(objectives) > 0 && len(r.Run.Varied.Values) == 0 {
-			reviewed = append(reviewed, r)
-		} else {
-			others = append(others, r)
-		}
-	}
+	isReviewed := func(r Result) bool { return r.hasObjectives() && len(r.Run.Varied.Values) == 0 }
+	reviewed, others := partition(results, isReviewed)
 	all := groups(reviewed)
 	if len(all) < 2 {
 		return nil, results

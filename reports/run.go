@@ -185,8 +185,7 @@ func (s *shownRun) page() (runPage, error) {
 		Options: pairs(s.Run.Options), Subject: s.subject().Value,
 		Addresses: s.addresses(), KeyValue: s.keyValue(), Applications: s.showApplications(),
 	}
-	_, objectives := splitObjectives(s.Verdicts)
-	p.HasObjectives = len(objectives) > 0
+	p.HasObjectives = s.hasObjectives()
 	p.Headline, p.Mood = headline(s.Result)
 	p.Brief = s.showBrief()
 	p.Family = s.showFamily()
@@ -207,7 +206,7 @@ func (s *shownRun) page() (runPage, error) {
 	p.Violations = s.violations()
 	p.Claim = s.testedClaim()
 	p.Untold = s.absentFiles
-	_, ofDefaults := s.splitOmissions() // the brief has the others
+	ofDefaults, _ := partition(s.Omitted, func(o run.Omission) bool { return o.OfDefault }) // the brief has the others
 	p.Omitted = OmissionLines(ofDefaults)
 	_, p.AllPhases = s.onePhase()
 	return p, err
@@ -260,15 +259,11 @@ func (s *shownRun) pictureOf(property verdict.Property) string {
 
 // picture returns the named picture, or else the first, or nil.
 func (p *runPage) picture(name string) *shownPicture {
-	for i := range p.Pictures {
-		if p.Pictures[i].Name == name {
-			return &p.Pictures[i]
-		}
+	if len(p.Pictures) == 0 {
+		return nil
 	}
-	if len(p.Pictures) > 0 {
-		return &p.Pictures[0]
-	}
-	return nil
+	named := slices.IndexFunc(p.Pictures, func(picture shownPicture) bool { return picture.Name == name })
+	return &p.Pictures[max(named, 0)]
 }
 
 func (s *shownRun) where(e verdict.Evidence) string {

@@ -27,7 +27,6 @@ type shownRun struct {
 	plan    run.Plan
 	history model.History
 	joined  []model.Operation                  // see operations
-	counted []*model.Operation                 // see measured
 	byRow   map[account.Row][]*model.Operation // see calls
 	places  *history.Places                    // see nodeFor
 	// absentFiles names the files that the folder lacks and that a picture or table would need.
@@ -147,17 +146,14 @@ func (s *shownRun) calls() map[account.Row][]*model.Operation {
 }
 
 // measured returns the operations that the figures count, without what muster cut short.
-func (s *shownRun) measured() []*model.Operation {
-	if s.counted == nil {
-		operations := s.operations()
-		for i := range operations {
-			o := &operations[i]
-			if !facts.IsCutShort(o, s.Run.Lasted) {
-				s.counted = append(s.counted, o)
-			}
+func (s *shownRun) measured() (counted []*model.Operation) {
+	operations := s.operations()
+	for i := range operations {
+		if o := &operations[i]; !facts.IsCutShort(o, s.Run.Lasted) {
+			counted = append(counted, o)
 		}
 	}
-	return s.counted
+	return counted
 }
 
 // keyValue reports whether the run's clients used keys and values, and no services.

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -140,28 +141,20 @@ func (s study) columns() (shown []verdict.Property, zero []string) {
 // compareValues orders lists of values by field. Numbers and durations are in ascending order, before other texts.
 func compareValues(a, b []run.Value) int {
 	return slices.CompareFunc(a, b, func(a, b run.Value) int {
-		x, aIsNumber := magnitude(a.Text)
-		y, bIsNumber := magnitude(b.Text)
-		order := cmp.Compare(x, y)
-		if aIsNumber != bIsNumber {
-			order = 1
-			if aIsNumber {
-				order = -1
-			}
-		}
-		return cmp.Or(cmp.Compare(a.Field, b.Field), order, cmp.Compare(a.Text, b.Text))
+		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(magnitude(a.Text), magnitude(b.Text)),
+			cmp.Compare(a.Text, b.Text))
 	})
 }
 
-// magnitude returns the size of a finite number, or of a duration in seconds. It returns 0 and false for other texts.
-func magnitude(text string) (float64, bool) {
+// magnitude returns the size of a finite number, or of a duration in seconds. It returns +Inf for other texts.
+func magnitude(text string) float64 {
 	if d, err := time.ParseDuration(text); err == nil {
-		return d.Seconds(), true
+		return d.Seconds()
 	}
 	if number, err := strconv.ParseFloat(text, 64); err == nil && -1e300 < number && number < 1e300 {
-		return number, true
+		return number
 	}
-	return 0, false
+	return math.Inf(1)
 }
 
 // overSeeds sums up one figure in the runs of a combination.

@@ -104,29 +104,17 @@ func (s study) answer() (sentence, mood string) {
 		return "the scenario has no objectives; to see which values are good enough, add limits such as " +
 			"objectives: {write_outage: 10s}", "quiet"
 	}
-	var caveats []string
-	var unproven []combination
-	meeting := map[string][]combination{}
-	for _, c := range s.combinations {
-		if len(s.unmet(c)) > 0 {
-			continue
-		}
-		if untriedPhases(c.results) > 0 {
-			unproven = append(unproven, c)
-		} else {
-			caveat := c.caveat()
-			if meeting[caveat] = append(meeting[caveat], c); len(meeting[caveat]) == 1 && caveat != "" {
-				caveats = append(caveats, caveat)
-			}
-		}
-	}
+	meeting, _ := partition(s.combinations, func(c combination) bool { return len(s.unmet(c)) == 0 })
+	unproven, proven := partition(meeting, func(c combination) bool { return untriedPhases(c.results) > 0 })
 	var clauses []string
 	mood = "unsure"
-	if len(meeting[""]) > 0 {
-		clauses, mood = []string{s.naming(meeting[""])}, "good"
-	}
-	for _, caveat := range caveats {
-		clauses = append(clauses, s.naming(meeting[caveat])+", but "+caveat)
+	for _, same := range groupedBy(proven, combination.caveat) {
+		if caveat := same[0].caveat(); caveat != "" {
+			clauses = append(clauses, s.naming(same)+", but "+caveat)
+		} else {
+			clauses = slices.Insert(clauses, 0, s.naming(same))
+			mood = "good"
+		}
 	}
 	if len(clauses) == 0 && len(unproven) > 0 {
 		return "no recommendation yet: " + s.naming(unproven) +
@@ -143,23 +131,17 @@ func (s study) naming(some []combination) string {
 	if len(some) == len(s.combinations) && s.varies() {
 		return "every value of " + strings.Join(s.fields, " and ")
 	}
+	if len(s.fields) < 2 {
+		return s.valuesOf(0, some)
+	}
 	// Values of the first field are named together if they go with the same values of the second.
-	var seconds []string
-	firsts := map[string][]combination{}
-	for _, c := range some {
-		second := ""
-		if len(s.fields) > 1 {
-			second = " and " + s.valuesOf(1, slices.DeleteFunc(slices.Clone(some), func(other combination) bool {
-				return other.Values[0] != c.Values[0]
-			}))
-		}
-		if firsts[second] = append(firsts[second], c); len(firsts[second]) == 1 {
-			seconds = append(seconds, second)
-		}
+	seconds := func(c combination) string {
+		withFirst, _ := partition(some, func(other combination) bool { return other.Values[0] == c.Values[0] })
+		return s.valuesOf(1, withFirst)
 	}
 	var parts []string
-	for _, second := range seconds {
-		parts = append(parts, s.valuesOf(0, firsts[second])+second)
+	for _, same := range groupedBy(some, seconds) {
+		parts = append(parts, s.valuesOf(0, same)+" and "+seconds(same[0]))
 	}
 	return strings.Join(parts, ", and with ")
 }

@@ -130,17 +130,6 @@ func (s *sweptVerdict) add(r Result, v verdict.Verdict) {
 	}
 }
 
-// entryOf returns a map's entry. It creates the map and the entry if they are missing.
-func entryOf[K comparable, V any](in *map[K]*V, key K) *V {
-	if *in == nil {
-		*in = map[K]*V{}
-	}
-	if (*in)[key] == nil {
-		(*in)[key] = new(V)
-	}
-	return (*in)[key]
-}
-
 // Skip records the scenarios that the sweep was asked for and does not run.
 func (s *Sweep) Skip(notRun []run.Omission) {
 	s.omitted.add(notRun)

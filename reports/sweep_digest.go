@@ -64,7 +64,7 @@ var sweptTimes = func() []string {
 // Digest returns what a sweep keeps of the run.
 func (r Result) Digest() Digest {
 	d := Digest{
-		Scenario: r.Run.Scenario, Title: groups([]Result{r})[0].title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
+		Scenario: r.Run.Scenario, Title: r.setup().title(), Seed: r.Run.Seed, Replay: r.Run.Replay,
 		Lasted: r.Run.Lasted, Interrupted: r.Run.Interrupted, End: r.Run.End, Judged: r.Judged,
 		Omitted: r.Omitted, Known: knownfile.Count(r.Verdicts), Times: map[string]float64{},
 	}

@@ -15,15 +15,11 @@ func takeSettings(results []Result) (summary string, rest []Result) {
 	var all omissions
 	for _, r := range results {
 		var taken []run.Omission
-		_, objectives := splitObjectives(r.Verdicts)
 		if slices.ContainsFunc(r.Omitted, func(o run.Omission) bool { return o.OfSettings }) {
-			r.Omitted = slices.DeleteFunc(slices.Clone(r.Omitted), func(o run.Omission) bool {
-				isDetail := o.OfDefault && len(objectives) > 0 // see notableChanges
-				belongs := o.OfSettings || o.Kind == run.Changed && !isDetail
-				if belongs {
-					taken = append(taken, o)
-				}
-				return belongs
+			taken, r.Omitted = partition(r.Omitted, func(o run.Omission) bool {
+				isDetail := o.OfDefault && r.hasObjectives() // see notableChanges
+				isChange := o.Kind == run.Changed && !isDetail
+				return o.OfSettings || isChange
 			})
 		}
 		all.addRun(taken)

@@ -38,20 +38,13 @@ func Applications(t Timeline, lanes []Lane) Picture {
 	p.plot.Y.Min, p.plot.Y.Max = -float64(len(lanes))+0.5, 0.5
 	scale := t.scale()
 	for _, look := range applicationLooks {
-		var boxes []span
-		for i, lane := range lanes {
-			for _, s := range lane.Stretches {
-				if s.State == look.state {
-					text := look.caption(s, scale.x(s.Until)-scale.x(s.From)-5)
-					boxes = append(boxes,
-						span{s.From.Seconds(), s.Until.Seconds(), -float64(i) - 0.12, -float64(i) + 0.38, text})
-				}
-			}
-		}
+		boxes := stateBoxes(lanes, look.state, func(s Stretch) string {
+			return look.caption(s, scale.x(s.Until)-scale.x(s.From)-5)
+		})
 		if len(boxes) == 0 {
 			continue
 		}
-		p.add(spans{boxes: boxes, hue: look.hue, textHue: look.text})
+		p.plot.Add(spans{boxes: boxes, hue: look.hue, textHue: look.text})
 		if last := len(p.legend) - 1; last >= 0 && p.legend[last].hue == look.hue {
 			p.legend[last].label += " or " + look.label
 		} else {
@@ -60,12 +53,11 @@ func Applications(t Timeline, lanes []Lane) Picture {
 	}
 	for i, lane := range lanes {
 		for _, w := range lane.Faults {
-			box := span{w.From.Seconds(), w.Until.Seconds(), -float64(i) - 0.33, -float64(i) - 0.19, ""}
-			p.add(spans{boxes: []span{box}, hue: faultHue(w.Family)})
+			p.plot.Add(spans{boxes: []span{thinBox(i, w.From, w.Until)}, hue: faultHue(w.Family)})
 		}
 	}
 	p.plot.HideY()
-	p.add(laneNames(lanes))
+	p.plot.Add(laneNames(lanes))
 	return render("applications", "Providers and consumers",
 		"Whether the nodes that answer list each provider, and whether each consumer is up to date: it has every "+
 			"running provider that all of them list, and no dead one that they have dropped. The thin line below a "+

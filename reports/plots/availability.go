@@ -69,7 +69,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 				base += share
 			}
 		}
-		p.add(gridlines{horizontal: true})
+		p.plot.Add(gridlines{horizontal: true})
 		for i, look := range outcomes {
 			if len(bars[i]) == 0 {
 				continue
@@ -78,11 +78,11 @@ func Availability(t Timeline, kinds []Available) Picture {
 			if look.outcome == OK {
 				h = calm // muted, so that failures stand out
 			}
-			p.add(spans{boxes: bars[i], hue: h})
+			p.plot.Add(spans{boxes: bars[i], hue: h})
 			p.legend = append(p.legend, entry{look.label, h, block})
 		}
 		if idle := idleSpans(sums, width, t.length()); len(idle) > 0 {
-			p.add(spans{boxes: idle, hue: absent})
+			p.plot.Add(spans{boxes: idle, hue: absent})
 			p.legend = append(p.legend, entry{"no calls", absent, block})
 		}
 		var outages []span
@@ -90,7 +90,7 @@ func Availability(t Timeline, kinds []Available) Picture {
 			outages = append(outages, span{o.From.Seconds(), o.Until.Seconds(), 103, 116, ""})
 		}
 		if len(outages) > 0 {
-			p.add(spans{boxes: outages, hue: outage})
+			p.plot.Add(spans{boxes: outages, hue: outage})
 			p.legend = append(p.legend, entry{"none succeeded", outage, block})
 		}
 		panels = append(panels, p)

@@ -41,7 +41,7 @@ func Clocks(t Timeline, clocks []Clock) Picture {
 	p.plot.Y.Min = float64(low-maximum/12) / float64(unit)
 	p.plot.Y.Max = float64(high+maximum/12) / float64(unit)
 	p.plot.Y.Tick.Marker = ticker(fewTicks)
-	p.add(gridlines{horizontal: true})
+	p.plot.Add(gridlines{horizontal: true})
 	for i, clock := range clocks {
 		var points []point
 		var largest time.Duration
@@ -51,7 +51,7 @@ func Clocks(t Timeline, clocks []Clock) Picture {
 				largest = sample.Offset
 			}
 		}
-		p.add(steps{points, t.length().Seconds(), nodeHue(i), lineWidth(i, len(clocks))})
+		p.plot.Add(steps{points, t.length().Seconds(), nodeHue(i), lineWidth(i, len(clocks))})
 		p.legend = append(p.legend, entry{fmt.Sprintf("%s (%s)", clock.Machine, signed(largest)), nodeHue(i), line})
 	}
 	return render("clocks", "How far each clock was off",

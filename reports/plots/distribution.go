@@ -19,9 +19,6 @@ type Sample struct {
 	Values []float64
 }
 
-// Median returns the median of the values, or NaN if there are none.
-func (s Sample) Median() float64 { return stats.Median(s.Values) }
-
 // Strip shows every value of each sample as a mark in the sample's own row, and the median as a line. The value +Inf
 // stands for an outage that never ended.
 func Strip(name, title, caption, unit string, samples []Sample) Picture {
@@ -30,13 +27,15 @@ func Strip(name, title, caption, unit string, samples []Sample) Picture {
 		names = append(names, fmt.Sprintf("%s (%d)", s.Name, len(s.Values)))
 	}
 	top := rangeOf(samples)
-	p := namedRows(names, 24, unit, top)
+	never := 1.25 * top // +Inf is drawn beyond all times, at a tick of its own
+	p := namedRows(names, unit, top)
 	if slices.ContainsFunc(samples, func(s Sample) bool { return slices.Contains(s.Values, math.Inf(1)) }) {
-		p = namedRows(names, 24, unit, 1.12*neverAt(top))
-		p.plot.X.Tick.Marker = ticksWithNever(top, verdict.NeverRecovered)
+		p.plot.X.Max = 1.12 * never
+		times := slices.DeleteFunc(roundTicks(0, top), func(t plot.Tick) bool { return t.Value > top })
+		p.plot.X.Tick.Marker = append(plot.ConstantTicks(times), plot.Tick{Value: never, Label: verdict.NeverRecovered})
 	}
 	for i, s := range samples {
-		p.add(row{s, -float64(i), nodeHue(0), neverAt(top)})
+		p.plot.Add(row{s, -float64(i), never})
 	}
 	p.legend = []entry{{"one run", nodeHue(0), triangle}, {"median", ink, line}}
 	return render(name, title, caption, nil, p)
@@ -46,7 +45,6 @@ func Strip(name, title, caption, unit string, samples []Sample) Picture {
 type row struct {
 	sample Sample
 	y      float64
-	hue    hue
 	// never is the place of +Inf.
 	never float64
 }
@@ -59,8 +57,8 @@ func (r row) Plot(c draw.Canvas, p *plot.Plot) {
 	for _, v := range r.sample.Values {
 		triangle.path(&path, vg.Point{X: toX(min(v, r.never)), Y: y})
 	}
-	paint(&c, r.hue, triangle, path)
-	median := toX(min(r.sample.Median(), r.never))
+	paint(&c, nodeHue(0), triangle, path)
+	median := toX(min(stats.Median(r.sample.Values), r.never))
 	c.StrokeLine2(draw.LineStyle{Color: ink.solid(), Width: 1.6}, median, y-8, median, y+8)
 }
 

@@ -86,35 +86,23 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 	var names plot.ConstantTicks
 	beliefs := make([][]span, len(lanes))
 	for _, look := range states {
-		var boxes []span
-		for i, lane := range lanes {
-			for _, s := range lane.Stretches {
-				if s.State == look.state {
-					boxes = append(boxes, span{
-						s.From.Seconds(), s.Until.Seconds(), -float64(i) - 0.12, -float64(i) + 0.38, s.Text,
-					})
-				}
-			}
-		}
-		if len(boxes) > 0 {
+		if boxes := stateBoxes(lanes, look.state, func(s Stretch) string { return s.Text }); len(boxes) > 0 {
 			p.legend = append(p.legend, entry{look.label, look.hue, block})
-			p.add(spans{boxes: boxes, hue: look.hue, textHue: look.text})
+			p.plot.Add(spans{boxes: boxes, hue: look.hue, textHue: look.text})
 		}
 	}
 	for i, lane := range lanes {
 		names = append(names, plot.Tick{Value: -float64(i) + 0.06, Label: lane.Node})
 		for _, b := range lane.Beliefs {
 			if b.Leader >= 0 && b.Leader < len(lanes) {
-				beliefs[b.Leader] = append(beliefs[b.Leader], span{
-					b.From.Seconds(), b.Until.Seconds(), -float64(i) - 0.33, -float64(i) - 0.19, "",
-				})
+				beliefs[b.Leader] = append(beliefs[b.Leader], thinBox(i, b.From, b.Until))
 			}
 		}
 	}
 	p.plot.Y.Tick.Marker = names
 	for i, boxes := range beliefs {
 		if len(boxes) > 0 {
-			p.add(spans{boxes: boxes, hue: nodeHue(i)})
+			p.plot.Add(spans{boxes: boxes, hue: nodeHue(i)})
 			p.legend = append(p.legend, entry{"sees " + lanes[i].Node + " as leader", nodeHue(i), line})
 		}
 	}
@@ -122,4 +110,21 @@ func Lanes(t Timeline, lanes []Lane) Picture {
 		"Each node's Raft state as it logged it, with its term where there is room; the thin line below shows which "+
 			"node it considered the leader.",
 		newFaultLabels(t), p)
+}
+
+// stateBoxes returns a labelled box for each stretch of the lanes that has a state.
+func stateBoxes(lanes []Lane, state State, label func(Stretch) string) (boxes []span) {
+	for i, lane := range lanes {
+		for _, s := range lane.Stretches {
+			if y := -float64(i); s.State == state {
+				boxes = append(boxes, span{s.From.Seconds(), s.Until.Seconds(), y - 0.12, y + 0.38, label(s)})
+			}
+		}
+	}
+	return boxes
+}
+
+// thinBox returns the thin line below the lane with an index, for a period.
+func thinBox(lane int, from, until time.Duration) span {
+	return span{from.Seconds(), until.Seconds(), -float64(lane) - 0.33, -float64(lane) - 0.19, ""}
 }

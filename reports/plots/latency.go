@@ -69,10 +69,12 @@ func Latency(t Timeline, kinds []string, operations []Operation) Picture {
 		p.plot.Y.Scale = plot.LogScale{}
 		p.plot.Y.Min, p.plot.Y.Max = low/1.6, high // keeps marks at the lowest decade clear of the axis
 		p.plot.Y.Tick.Marker = ticker(decades)
-		p.add(gridlines{horizontal: true, vertical: true})
+		p.plot.Add(gridlines{horizontal: true, vertical: true})
 		for _, look := range outcomes {
 			if points := byOutcome[look.outcome]; len(points) > 0 {
-				p.add(&dots{points: points, hue: look.hue, mark: look.mark})
+				marks := &dots{points: points, hue: look.hue, mark: look.mark}
+				p.plot.Add(marks)
+				p.notes = append(p.notes, marks.note)
 				p.legend = append(p.legend, entry{look.label, look.hue, look.mark})
 			}
 		}

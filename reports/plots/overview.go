@@ -115,7 +115,8 @@ func (o Overview) Draw() (picture Picture, axis Area, areas []Area) {
 	p.plot.HideY()
 	p.plot.X.Tick.Marker = o.ticks(scale, ticks)
 	p.legend = legend[0]
-	p.add(sheet)
+	p.plot.Add(sheet)
+	p.notes = append(p.notes, o.note)
 	picture = renderIn(full, "overview", "Overview of the run", o.Note, nil, p)
 	whole := vg.Point{X: full, Y: titleHeight + p.height + axisHeight}
 	for _, a := range sheet.areas {

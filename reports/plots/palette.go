@@ -38,7 +38,7 @@ var (
 	faultScheduling = hue{"fault-scheduling", "#5F8A1E", "#A5CC62"}
 	outage          = hue{"outage", "#5B1230", "#F5B8CC"}
 
-	nodeHues = [MostCurves]hue{
+	nodeHues = []hue{
 		{"node-1", "#1F6FB5", "#62A8E5"},
 		{"node-2", "#D96C10", "#F0954A"},
 		{"node-3", "#138A83", "#48C2BA"},
@@ -49,17 +49,14 @@ var (
 	}
 )
 
-// MostCurves is how many curves of one picture can be told apart by their hues.
-const MostCurves = 7
-
 func palette() []hue {
 	return append([]hue{
 		ink, faint, rule, paper, good, calm, bad, unsure, hung, wrong, quiet, absent, gone,
 		faultNetwork, faultMachine, faultClock, faultDisk, faultMembership, faultDefect, faultScheduling, outage,
-	}, nodeHues[:]...)
+	}, nodeHues...)
 }
 
-// nodeHue returns the colour of the i-th node. Colours repeat after MostCurves.
+// nodeHue returns the colour of the i-th node. Colours repeat when there are many.
 func nodeHue(i int) hue { return nodeHues[i%len(nodeHues)] }
 
 // solid returns the opaque light value.

@@ -102,15 +102,6 @@ func newPanel(title string, height vg.Length, xmin, xmax float64) *panel {
 	return &panel{title: title, height: height, left: marginLeft, plot: p}
 }
 
-func (p *panel) add(plotters ...plot.Plotter) {
-	p.plot.Add(plotters...)
-	for _, one := range plotters {
-		if noted, ok := one.(interface{ note() string }); ok {
-			p.notes = append(p.notes, noted.note)
-		}
-	}
-}
-
 // widthOf returns a label's width with some slack, because browsers may use a wider font.
 func widthOf(label string) vg.Length { return 1.12 * style(ink).Width(label) }
 
@@ -123,17 +114,14 @@ func style(h hue) text.Style {
 }
 
 // render stacks panels below an optional header.
-func render(name, title, caption string, header *faultLabels, panels ...*panel) Picture {
+func render(name, title, caption string, header faultLabels, panels ...*panel) Picture {
 	return renderIn(width, name, title, caption, header, panels...)
 }
 
 // renderIn is like render, for a picture of any width.
-func renderIn(width vg.Length, name, title, caption string, header *faultLabels, panels ...*panel) Picture {
+func renderIn(width vg.Length, name, title, caption string, header faultLabels, panels ...*panel) Picture {
 	picture := Picture{Name: name, Title: title, Caption: caption}
-	height := axisHeight
-	if header != nil {
-		height += header.height()
-	}
+	height := axisHeight + header.height()
 	for _, p := range panels {
 		height += titleHeight + p.height
 	}
@@ -142,11 +130,8 @@ func renderIn(width vg.Length, name, title, caption string, header *faultLabels,
 	whole.SetColor(paper.solid())
 	whole.Fill(whole.Rectangle.Path())
 
-	top := whole.Max.Y
-	if header != nil {
-		header.draw(whole, top)
-		top -= header.height()
-	}
+	header.draw(whole, whole.Max.Y)
+	top := whole.Max.Y - header.height()
 	for i, p := range panels {
 		bottom := top - titleHeight - p.height
 		if i == len(panels)-1 {

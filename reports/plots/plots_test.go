@@ -152,8 +152,8 @@ func TestFaultLabelsDoNotMeet(t *testing.T) {
 		})
 	}
 	labels := newFaultLabels(crowded)
-	require.Len(t, labels.rows, labelRows)
-	for _, row := range labels.rows {
+	require.Len(t, labels, labelRows)
+	for _, row := range labels {
 		for i := 1; i < len(row); i++ {
 			require.Greater(t, row[i].text, row[i-1].text+widthOf(row[i-1].window.Label))
 		}
@@ -190,10 +190,4 @@ func TestShort(t *testing.T) {
 	} {
 		require.Equal(t, want, short(d))
 	}
-}
-
-func TestMedian(t *testing.T) {
-	require.Equal(t, 2.0, Sample{Values: []float64{9, 1, 2}}.Median())
-	require.Equal(t, 2.5, Sample{Values: []float64{9, 1, 2, 3}}.Median())
-	require.True(t, math.IsNaN(Sample{}.Median()))
 }

@@ -6,12 +6,13 @@ import (
 )
 
 // namedRows returns a panel with labelled rows at y = 0, -1, -2, … and a horizontal axis from 0 to xmax.
-func namedRows(names []string, rowHeight vg.Length, unit string, xmax float64) *panel {
+func namedRows(names []string, unit string, xmax float64) *panel {
+	const rowHeight = 24
 	p := newPanel("", rowHeight*vg.Length(len(names)), 0, xmax)
 	p.plot.X.Label.Text = unit
 	p.plot.X.Tick.Marker = ticker(roundTicks)
 	p.plot.Y.Min, p.plot.Y.Max = -float64(len(names))+0.5, 0.5
-	p.add(gridlines{vertical: true})
+	p.plot.Add(gridlines{vertical: true})
 	var ticks plot.ConstantTicks
 	for i, name := range names {
 		name = shortened(name)

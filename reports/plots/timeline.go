@@ -65,7 +65,7 @@ func (t Timeline) panel(title string, height vg.Length) *panel {
 	if !t.Began.IsZero() {
 		p.plot.X.Label.Text += " at " + t.Began.Format(time.TimeOnly)
 	}
-	p.add(shading(t.Windows))
+	p.plot.Add(shading(t.Windows))
 	return p
 }
 
@@ -121,9 +121,7 @@ func (s shading) Plot(c draw.Canvas, p *plot.Plot) {
 }
 
 // faultLabels labels the windows above the first panel, in enough rows to avoid overlaps.
-type faultLabels struct {
-	rows [][]placedLabel
-}
+type faultLabels [][]placedLabel
 
 const (
 	labelHeight vg.Length = 14
@@ -133,26 +131,26 @@ const (
 	labelRows = 5
 )
 
-func newFaultLabels(t Timeline) *faultLabels {
+func newFaultLabels(t Timeline) faultLabels {
 	var labels []placedLabel
 	for _, w := range t.Windows {
 		labels = append(labels, t.scale().over(w))
 	}
 	rows, _ := stack(labels, labelRows)
-	return &faultLabels{rows}
+	return rows
 }
 
-func (l *faultLabels) height() vg.Length {
-	if len(l.rows) == 0 {
+func (l faultLabels) height() vg.Length {
+	if len(l) == 0 {
 		return 0
 	}
-	return vg.Length(len(l.rows))*labelHeight + 4
+	return vg.Length(len(l))*labelHeight + 4
 }
 
-func (l *faultLabels) draw(c draw.Canvas, top vg.Length) {
+func (l faultLabels) draw(c draw.Canvas, top vg.Length) {
 	sty := style(ink)
 	sty.YAlign = draw.YCenter
-	for i, row := range l.rows {
+	for i, row := range l {
 		y := top - 2 - vg.Length(i)*labelHeight
 		for _, label := range row {
 			h := faultHue(label.window.Family)

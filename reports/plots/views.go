@@ -52,8 +52,8 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 		}
 		width := lineWidth(i, len(nodes))
 		end := t.length().Seconds()
-		listed.add(steps{listedPoints, end, nodeHue(i), width})
-		missing.add(steps{missingPoints, end, nodeHue(i), width})
+		listed.plot.Add(steps{listedPoints, end, nodeHue(i), width})
+		missing.plot.Add(steps{missingPoints, end, nodeHue(i), width})
 		listed.legend = append(listed.legend, entry{node.Node, nodeHue(i), line})
 		missing.legend = append(missing.legend, entry{node.Node, nodeHue(i), line})
 	}
@@ -70,7 +70,7 @@ func Views(t Timeline, nodes []NodeViews) Picture {
 func (p *panel) countTo(maximum int) {
 	p.plot.Y.Min, p.plot.Y.Max = -0.05*float64(maximum), 1.1*float64(maximum)
 	p.plot.Y.Tick.Marker = ticker(wholeTicks)
-	p.add(gridlines{horizontal: true})
+	p.plot.Add(gridlines{horizontal: true})
 }
 
 func wholeTicks(low, high float64) []plot.Tick {

@@ -17,8 +17,9 @@ import (
 // Bar shows the progress of runs. On a terminal it is a bar with an estimate. Otherwise it is a line per finished run,
 // and periodic lines with an estimate.
 type Bar struct {
+	// mutex keeps the counts in the lines of finished runs in order.
 	mutex sync.Mutex
-	lines io.Writer
+	lines *Writer
 	bars  *mpb.Progress
 	bar   *mpb.Bar
 	total int
@@ -32,24 +33,13 @@ const barSteps = 1000
 
 // NewBar returns a display on w for the runs of a meter, whose total must be known.
 func NewBar(w io.Writer, meter *progress.Meter) *Bar {
-	b := &Bar{lines: w, total: meter.Total(), meter: meter}
+	b := &Bar{lines: NewWriter(w), total: meter.Total(), meter: meter}
 	if screen := Screen(w); screen != nil {
 		b.draw(screen)
 	} else {
-		b.stop = b.meter.Report(lockedWriter{&b.mutex, w})
+		b.stop = b.meter.Report(b.lines)
 	}
 	return b
-}
-
-type lockedWriter struct {
-	mutex *sync.Mutex
-	to    io.Writer
-}
-
-func (w lockedWriter) Write(text []byte) (int, error) {
-	w.mutex.Lock()
-	defer w.mutex.Unlock()
-	return w.to.Write(text)
 }
 
 // draw starts the bar.
@@ -91,11 +81,7 @@ func (b *Bar) Finished(name, outcome string, passed bool) {
 }
 
 // Announce prints a paragraph at once.
-func (b *Bar) Announce(text string) {
-	b.mutex.Lock()
-	defer b.mutex.Unlock()
-	fmt.Fprint(b.lines, words.Paragraph(text))
-}
+func (b *Bar) Announce(text string) { fmt.Fprint(b.lines, words.Paragraph(text)) }
 
 // Close removes the bar, or ends the periodic lines.
 func (b *Bar) Close() {
