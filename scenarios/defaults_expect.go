@@ -298,18 +298,12 @@ func (f Fault) withSingleFollowers(nodes int) Fault {
 			count--
 		}
 	}
-	single := func(roles []Role) []Role {
+	return f.withTargets(func(roles []Role) []Role {
 		if at := slices.Index(roles, Followers); at >= 0 {
 			return slices.Concat(roles[:at], slices.Repeat(Side(Follower), max(count, 0)), roles[at+1:])
 		}
 		return roles
-	}
-	f.On = single(f.On)
-	f.Sides = slices.Clone(f.Sides)
-	for i, side := range f.Sides {
-		f.Sides[i] = single(side)
-	}
-	return f
+	})
 }
 
 // ofInstances are the properties that follow each instance from its writes to the lists.

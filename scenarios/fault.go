@@ -270,37 +270,31 @@ func (f Fault) validateNames(names run.Naming) error {
 
 // validateManner returns an error if the fault has a parameter that is reserved for other kinds.
 func (f Fault) validateManner(kind run.Fault) error {
-	if f.Period != 0 && !kind.Cuts() && !slices.Contains(kind.Required, run.ParameterPeriod) {
+	taken := slices.Concat(kind.Required, kind.Optional)
+	switch {
+	case f.Period != 0 && !kind.Cuts() && !slices.Contains(kind.Required, run.ParameterPeriod):
 		return fmt.Errorf("%s cannot have a period; only cuts can be intermittent", f.Kind)
-	}
-	if f.Period < 0 || f.Period%2 != 0 {
+	case f.Period < 0 || f.Period%2 != 0:
 		return fmt.Errorf("%s: period must be a positive, even number of nanoseconds, got %v", f.Kind, f.Period)
-	}
-	if f.Port != 0 && !kind.Cuts() {
+	case f.Port != 0 && !kind.Cuts():
 		return fmt.Errorf("%s cannot have a port; only cuts can", f.Kind)
-	}
-	if f.Port < 0 {
+	case f.Port < 0:
 		return fmt.Errorf("%s: port must be between 1 and 65535, got %d", f.Kind, f.Port)
-	}
-	if f.UDP && !kind.Cuts() {
+	case f.UDP && !kind.Cuts():
 		return fmt.Errorf("%s cannot have \"udp\"; only cuts can", f.Kind)
-	}
-	if f.HalfOpen && f.Kind != run.KindCut {
+	case f.HalfOpen && f.Kind != run.KindCut:
 		return fmt.Errorf("%s cannot have \"half_open\"; use the kind %s, which has a direction", f.Kind, run.KindCut)
-	}
-	if f.HalfOpen && f.UDP {
+	case f.HalfOpen && f.UDP:
 		return fmt.Errorf("%s cannot have both \"half_open\", which limits it to TCP, and \"udp\"", f.Kind)
-	}
-	if f.Rejects && !kind.Cuts() {
+	case f.Rejects && !kind.Cuts():
 		return fmt.Errorf("%s cannot have \"rejects\"; only cuts can", f.Kind)
-	}
-	if f.Site != "" && !slices.Contains(slices.Concat(kind.Required, kind.Optional), run.ParameterSite) {
+	case f.Site != "" && !slices.Contains(taken, run.ParameterSite):
 		return fmt.Errorf("%s cannot have a site; only %s and %s can", f.Kind, run.KindPreempt, run.KindDelay)
 	}
 	for _, parameter := range []run.Parameter{
 		run.ParameterCall, run.ParameterFiles, run.ParameterSurvives, run.ParameterWeight, run.ParameterThreshold,
 	} {
-		if !f.omits(parameter) && !slices.Contains(slices.Concat(kind.Required, kind.Optional), parameter) {
+		if !f.omits(parameter) && !slices.Contains(taken, parameter) {
 			return fmt.Errorf("%s cannot have %q; leave it out, or choose a kind that takes it", f.Kind, parameter)
 		}
 	}

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -101,11 +102,7 @@ func formOf(kind run.Kind) string {
 	}
 	usual, _ := keysOf(fault)
 	for i, key := range usual {
-		value, isSpecial := special[key]
-		if !isSpecial {
-			value = faultKeys[key].example
-		}
-		usual[i] = key + ": " + value
+		usual[i] = key + ": " + cmp.Or(special[key], faultKeys[key].example)
 	}
 	return "{" + strings.Join(usual, ", ") + "}"
 }
@@ -169,16 +166,8 @@ func unknownKind(kind run.Kind) error {
 		return fmt.Errorf("unknown kind of fault %q: %s; `muster scenarios --faults` describes them", kind,
 			spelling.Hint(kind, run.Kinds()))
 	}
-	return fmt.Errorf("unknown kind of fault %q: did you mean %s? The form is %s", kind, either(names), either(forms))
-}
-
-// either returns "a", "a or b", or "a, b or c".
-func either(choices []string) string {
-	last := len(choices) - 1
-	if last == 0 {
-		return choices[0]
-	}
-	return strings.Join(choices[:last], ", ") + " or " + choices[last]
+	return fmt.Errorf("unknown kind of fault %q: did you mean %s? The form is %s", kind,
+		words.Either(names), words.Either(forms))
 }
 
 // stepPath matches the path of a step, or of its fault.
@@ -234,7 +223,7 @@ func stepHint(path, key string, object document.Node) (hint, meant string) {
 	case len(found) == 0:
 		return "a step has at and a fault, such as " + formOf(run.KindKill), ""
 	case len(found) > 1:
-		return fmt.Sprintf("did you mean %s?", either(found)), ""
+		return fmt.Sprintf("did you mean %s?", words.Either(found)), ""
 	case faultKeys[found[0]].unit != "":
 		return fmt.Sprintf("did you mean %s? It is %s", found[0], faultKeys[found[0]].unit), found[0]
 	}

@@ -70,14 +70,20 @@ func (f Fault) WithRoles(replace func(Role) []Role) Fault {
 		}
 		return all
 	}
-	f.On = replaced(f.On)
+	f = f.withTargets(replaced)
 	if f.Turn != nil {
 		f.On = f.On[:min(1, len(f.On))]
 		f.Turn = &Turn{Fault: f.Turn.Fault, Number: f.Turn.Number, Of: replaced(f.Turn.Of)}
 	}
+	return f
+}
+
+// withTargets returns the fault with On and each of its sides replaced.
+func (f Fault) withTargets(replace func([]Role) []Role) Fault {
+	f.On = replace(f.On)
 	f.Sides = slices.Clone(f.Sides)
 	for i, side := range f.Sides {
-		f.Sides[i] = replaced(side)
+		f.Sides[i] = replace(side)
 	}
 	return f
 }
@@ -94,10 +100,8 @@ func (r Role) validate(f Fault, nodes int) error {
 	if r.IsZone() || r.isApplication() || r.isWorkload() {
 		return nil // see Scenario.zoneProblems, Scenario.applicationProblems and Scenario.validateTargets
 	}
-	if text, ok := strings.CutPrefix(string(r), nodePrefix); ok {
-		if number, err := strconv.Atoi(text); err == nil && number >= 1 && number <= nodes {
-			return nil
-		}
+	if number := r.number(nodePrefix); number >= 1 && number <= nodes {
+		return nil
 	}
 	if address, ok := strings.CutPrefix(string(r), responsiblePrefix); ok && address != "" {
 		return nil

@@ -42,9 +42,7 @@ func InZone(name string) Role { return Role(zonePrefix + name) }
 func (r Role) IsZone() bool { return strings.HasPrefix(string(r), zonePrefix) }
 
 // NamesZone reports whether a fault of the plan has a role from InZone.
-func (p Plan) NamesZone() bool {
-	return slices.ContainsFunc(p, func(step Step) bool { return slices.ContainsFunc(step.Fault.Roles(), Role.IsZone) })
-}
+func (p Plan) NamesZone() bool { return p.names(Role.IsZone) }
 
 // ZoneOf returns the name of the zone that a machine is in, or "".
 func (c Cluster) ZoneOf(m run.Machine) string {
@@ -157,13 +155,7 @@ func (c Cluster) nodeRoles(roles []Role) (nodes []Role) {
 }
 
 // byNodes returns a fault that names nodes instead of zones.
-func (c Cluster) byNodes(f Fault) Fault {
-	f.On, f.Sides = c.nodeRoles(f.On), slices.Clone(f.Sides)
-	for i, side := range f.Sides {
-		f.Sides[i] = c.nodeRoles(side)
-	}
-	return f
-}
+func (c Cluster) byNodes(f Fault) Fault { return f.withTargets(c.nodeRoles) }
 
 // zoneProblems returns what is wrong with the zones, and with the roles that name them.
 func (s Scenario) zoneProblems() (wrong []problem) {
