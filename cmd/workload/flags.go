@@ -15,7 +15,6 @@ import (
 	"muster/cmd/workload/internal/clients"
 	"muster/cmd/workload/internal/protocol"
 	"muster/cmd/workload/internal/trial"
-	"muster/cmd/workload/internal/worker"
 	"muster/model"
 	"muster/model/run"
 	"muster/model/secret"
@@ -46,73 +45,69 @@ type options struct {
 func parse(arguments []string, usage io.Writer) (options, error) {
 	flags := flag.NewFlagSet("workload", flag.ContinueOnError)
 	flags.SetOutput(usage)
+	var given options
+	p := &given.process
 	nodes := flags.String("nodes", "",
 		"the cluster: `NAME=URL,…`, such as n1=http://10.0.0.1:8848,n2=http://10.0.0.2:8848")
 	load := flags.String("load", "", "what the clients do: `JSON` of model.Load")
-	seed := flags.Uint64("seed", 1, "the seed of the clients' choices")
-	length := flags.Duration("for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
-	beside := flags.String("beside", "", "run only the clients that prefer the node with this `NAME`")
-	var share clients.Part
-	flags.Var(&share, "part", "run only the part `NUMBER/COUNT` of the clients, such as 2/5")
+	flags.Uint64Var(&p.Seed, "seed", 1, "the seed of the clients' choices")
+	flags.DurationVar(&given.length, "for", 0, "exit after this time (default: on SIGINT or SIGTERM)")
+	flags.StringVar(&p.Beside, "beside", "", "run only the clients that prefer the node with this `NAME`")
+	flags.Var(&p.Part, "part", "run only the part `NUMBER/COUNT` of the clients, such as 2/5")
 	unstarted := flags.Int("spares", 0, "the last `N` nodes have not started; call each once it accepts connections")
-	balanced := flags.Bool("balanced", false, "send requests as a load balancer would, to any node that is up")
-	operations := flags.String("operations", "", "on SIGUSR2, perform the new run.Operations in this `FILE`")
+	flags.BoolVar(&p.Balanced, "balanced", false, "send requests as a load balancer would, to any node that is up")
+	flags.StringVar(&p.Operations, "operations", "", "on SIGUSR2, perform the new run.Operations in this `FILE`")
 	driver := flags.String("registry", "", "`NAME` of the driver, such as etcd (default: the Nacos protocols)")
 	api := flags.String("api", "",
 		"the `API` that a Nacos cluster offers: v1, v3, v3-client or grpc; with it, all clients share one login")
-	cleaned := flags.String("clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
+	flags.StringVar(&given.clean, "clean", "", "remove all instances and services of this `NAMESPACE`, and exit")
 	written := flags.Bool("written", false, "with --clean, also revert the invocations on standard input (JSON lines)")
 	alsoIn := flags.String("also-in", "", "with --written, also revert instances in this `NAMESPACE` (servers_also_in)")
 	check := flags.String("check", "", "try each node over this `PROTOCOL`, print the failures, and exit")
-	var checking trial.CheckOptions
+	checking := &given.checking
 	flags.BoolVar(&checking.Persistent, "persistent", false, "with --check and --registry, try a persistent instance")
 	flags.BoolVar(&checking.Confined, "confined", false, "with --check and --registry, first try two namespaces")
 	flags.StringVar((*string)(&checking.ConfirmOver), "confirm", "",
 		"with --check grpc, first look at each gRPC port for a write over this HTTP `API`")
-	roles := flags.Bool("roles", false, "with --registry, ask each node that standard input names whether it leads")
-	withdraws := flags.Bool("withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
-	patience := flags.Duration("trial", 0, "make each call once, wait this long for its effect, and exit")
+	flags.BoolVar(&given.roles, "roles", false,
+		"with --registry, ask each node that standard input names whether it leads")
+	flags.BoolVar(&p.Withdraws, "withdraw", false, "with --registry, deregister all ephemeral instances before exiting")
+	flags.DurationVar(&given.patience, "trial", 0, "make each call once, wait this long for its effect, and exit")
 	observed := flags.String("applications", "", "also observe these providers: `JSON` of model.Applications")
 	consumers := flags.String("consumers", "",
 		"with --applications, make the calls of "+model.EnvCalls+" to: `NAME=URL,…`")
 	providers := flags.String("providers", "", "with --applications, try the listed ports at: `NAME=IP,…`")
-	standIn := flags.String("stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
+	flags.StringVar(&p.StandIn, "stand-in", "", "with --applications, only be a provider at this `IP`, or a consumer")
 	if err := flags.Parse(arguments); err != nil {
 		return options{}, err
 	}
 	if flags.NArg() > 0 {
 		return options{}, fmt.Errorf("unexpected argument %q; only flags are accepted", flags.Arg(0))
 	}
-	if *length < 0 {
-		return options{}, fmt.Errorf("--for %v: must not be negative", *length)
+	if given.length < 0 {
+		return options{}, fmt.Errorf("--for %v: must not be negative", given.length)
 	}
 	cluster, err := parseCluster(*nodes, *unstarted, *driver, access.API(*api))
 	if err != nil {
 		return options{}, err
 	}
-	if *beside != "" && !slices.ContainsFunc(cluster.Nodes, func(n protocol.Node) bool { return n.Name == *beside }) {
+	if p.Beside != "" && !slices.ContainsFunc(cluster.Nodes, func(n protocol.Node) bool { return n.Name == p.Beside }) {
 		return options{}, fmt.Errorf("--beside %s: must be the name of a node, such as %s",
-			*beside, cluster.Nodes[0].Name)
+			p.Beside, cluster.Nodes[0].Name)
 	}
-	given := options{
-		length: *length, clean: *cleaned, patience: *patience, check: model.Protocol(*check), checking: checking,
-		roles: *roles,
-		process: clients.Process{
-			Config: worker.Config{Cluster: cluster, Seed: *seed}, Beside: *beside, Part: share, Balanced: *balanced,
-			Operations: *operations, Withdraws: *withdraws, StandIn: *standIn,
-		},
-	}
-	if err := parseApplications(&given.process, *observed, *consumers); err != nil {
+	p.Cluster = cluster
+	given.check = model.Protocol(*check)
+	if err := parseApplications(p, *observed, *consumers); err != nil {
 		return options{}, err
 	}
-	if given.process.Providers, err = parseProviders(*providers); err != nil {
+	if p.Providers, err = parseProviders(*providers); err != nil {
 		return options{}, fmt.Errorf("--providers: %w", err)
 	}
-	needsDriver := *roles || checking.Confined
+	needsDriver := given.roles || checking.Confined
 	if needsDriver && cluster.Driver == nil {
 		return options{}, errors.New("--roles and --confined need --registry")
 	}
-	if *check != "" || *roles {
+	if *check != "" || given.roles {
 		return given, nil
 	}
 	if *written {
@@ -122,10 +117,10 @@ func parse(arguments []string, usage io.Writer) (options, error) {
 		}
 	}
 	listsServices := cluster.Driver == nil && cluster.Access.API.Administers()
-	if *cleaned != "" && *load == "" && listsServices {
+	if given.clean != "" && *load == "" && listsServices {
 		return given, nil
 	}
-	if given.process.Load, err = parseLoad(*load); err != nil {
+	if p.Load, err = parseLoad(*load); err != nil {
 		return options{}, fmt.Errorf("--load: %w", err)
 	}
 	return given, nil
