@@ -53,25 +53,16 @@ func (c Cluster) WatchSpares(ctx context.Context, start func(func())) {
 	for i, started := range c.Spares.started {
 		host := c.Hosts()[c.Spares.first+i]
 		start(func() {
-			poll(ctx, func() bool {
+			for again := true; again; again = sleep.For(ctx, sparePoll) {
 				attempt, cancel := context.WithTimeout(ctx, spareTimeout)
-				defer cancel()
 				connection, err := dial(attempt, "tcp", host)
+				cancel()
 				if err == nil {
 					connection.Close()
 					close(started)
+					return
 				}
-				return err == nil
-			})
+			}
 		})
-	}
-}
-
-// poll calls done after each sparePoll until it returns true, or ctx ends.
-func poll(ctx context.Context, done func() bool) {
-	for !done() {
-		if !sleep.For(ctx, sparePoll) {
-			return
-		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/sleep"
 )
 
 // heartbeatsPerLife is the mean lifetime of a holder, in heartbeat intervals.
@@ -20,7 +21,7 @@ func (w *worker) hold(ctx context.Context) {
 		if phase == model.Unknown {
 			w.moveOn()
 		}
-		sleep(ctx, w.about(w.Load.BeatInterval))
+		sleep.For(ctx, w.about(w.Load.BeatInterval))
 		return answer, phase
 	}
 	for w.awaitStore(ctx) && w.writing(ctx) {

@@ -8,6 +8,7 @@ import (
 
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/sleep"
 	"muster/registries/store"
 )
 
@@ -35,7 +36,7 @@ func (p *workload) startOperators(ctx context.Context, start func(func())) {
 
 // operateEvery periodically makes a call about a random member.
 func (w *worker) operateEvery(ctx context.Context, call model.Call, interval time.Duration) {
-	for w.awaitStore(ctx) && sleep(ctx, w.about(interval)) && w.writing(ctx) {
+	for w.awaitStore(ctx) && sleep.For(ctx, w.about(interval)) && w.writing(ctx) {
 		w.operate(ctx, call, w.random.IntN(len(w.Nodes)))
 	}
 }
@@ -48,7 +49,7 @@ func (w *worker) operateOnce(ctx context.Context, call model.Call, at time.Durat
 	}
 	var member int
 	var chosen bool
-	for sleep(ctx, at-time.Since(w.began)); w.writing(ctx); sleep(ctx, w.about(time.Second)) {
+	for sleep.For(ctx, at-time.Since(w.began)); w.writing(ctx); sleep.For(ctx, w.about(time.Second)) {
 		if !chosen {
 			member = w.random.IntN(len(w.Nodes))
 		}

@@ -12,6 +12,7 @@ import (
 	"muster/cmd/workload/internal/draw"
 	"muster/cmd/workload/internal/history"
 	"muster/model"
+	"muster/model/sleep"
 	"muster/registries/store"
 )
 
@@ -72,7 +73,7 @@ func (c Config) Run(ctx context.Context) error {
 		}
 	}
 	p.startOperators(ctx, working.Go)
-	for sleep(ctx, time.Hour) { // without a timer, the runtime would report a deadlock once all clients are done
+	for sleep.For(ctx, time.Hour) { // without a timer, the runtime would report a deadlock once all clients are done
 	}
 	return nil
 }
@@ -121,17 +122,4 @@ func (p *workload) awaitStore(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
-}
-
-// sleep returns false if ctx ends within a time.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d > 0 {
-		timer := time.NewTimer(d)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-		}
-	}
-	return ctx.Err() == nil
 }

@@ -14,6 +14,7 @@ import (
 	"muster/cmd/workload/internal/history"
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/sleep"
 	"muster/registries/store"
 )
 
@@ -107,7 +108,7 @@ type feed struct {
 }
 
 func (f *feed) Watch(ctx context.Context, asked kv.Data, notify func(kv.Data)) (uint64, error) {
-	for revision := asked.Revision; sleep(ctx, time.Second/10); revision++ {
+	for revision := asked.Revision; sleep.For(ctx, time.Second/10); revision++ {
 		began := time.Now()
 		notify(kv.Data{Entries: []kv.Entry{{Key: "k", Revision: revision}}})
 		f.longestWait = max(f.longestWait, time.Since(began))

@@ -7,6 +7,7 @@ import (
 
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/sleep"
 	"muster/registries/store"
 )
 
@@ -28,7 +29,7 @@ func (w *worker) watch(ctx context.Context) {
 			func(ctx context.Context) (kv.Data, string, error) {
 				return kv.Data{}, w.Nodes[w.at], w.follow(ctx, watcher, &asked)
 			})
-		sleep(ctx, w.about(reconnect))
+		sleep.For(ctx, w.about(reconnect))
 		w.moveOn()
 	}
 }
@@ -46,7 +47,7 @@ func (w *worker) follow(ctx context.Context, watcher store.Watcher, asked *kv.Da
 			asked.Revision = max(asked.Revision, e.Revision+1)
 		}
 		if stall > 0 && w.writing(ctx) && time.Now().After(stallsAt) {
-			sleep(ctx, w.about(stall))
+			sleep.For(ctx, w.about(stall))
 			stallsAt = time.Now().Add(w.about(2 * stall))
 		}
 	})

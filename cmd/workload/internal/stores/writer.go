@@ -7,6 +7,7 @@ import (
 
 	"muster/model"
 	"muster/model/kv"
+	"muster/model/sleep"
 	"muster/registries/store"
 )
 
@@ -19,13 +20,13 @@ func (w *worker) write(ctx context.Context) {
 	every := time.Duration(float64(w.Load.PersistentClients) / w.Load.OperationsPerSecond * float64(time.Second))
 	for w.writing(ctx) {
 		w.step(ctx)
-		sleep(ctx, w.about(every))
+		sleep.For(ctx, w.about(every))
 	}
 }
 
 // prepare creates the store, and retries until that succeeds.
 func (w *worker) prepare(ctx context.Context) {
-	for pause := w.Load.WarmUp - time.Since(w.began); sleep(ctx, pause); pause = w.about(time.Second) {
+	for pause := w.Load.WarmUp - time.Since(w.began); sleep.For(ctx, pause); pause = w.about(time.Second) {
 		limited, cancel := context.WithTimeout(ctx, w.Load.Timeout)
 		err := w.client.Prepare(limited, name)
 		cancel()
