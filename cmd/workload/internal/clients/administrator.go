@@ -19,7 +19,7 @@ import (
 func (r *roster) joinAdministrators() {
 	if r.Load.Variety.Maintenance > 0 {
 		r.join("maintainer", 0, func(w *worker.Worker) (actor, error) {
-			m := &maintainer{Worker: w, load: r.Load}
+			m := &maintainer{Worker: w}
 			for _, address := range r.Cluster.Hosts() {
 				host, text, _ := net.SplitHostPort(address) // Atoi fails then
 				port, err := strconv.Atoi(text)
@@ -41,7 +41,6 @@ func (r *roster) joinAdministrators() {
 // maintainer sends commands to Raft, through any node. None of them may change what the other clients see.
 type maintainer struct {
 	*worker.Worker
-	load model.Load
 	// peers holds the nodes' Raft addresses.
 	peers []string
 }
@@ -51,7 +50,7 @@ var raftCommands = map[model.Call]string{
 }
 
 func (m *maintainer) work(ctx context.Context) {
-	m.Every(ctx, m.load.Variety.Maintenance, func() {
+	m.Every(ctx, m.Load.Variety.Maintenance, func() {
 		call := draw.OneOf(m.Random, model.TransferLeader, model.TransferLeader, model.TransferLeader,
 			model.TakeSnapshot, model.TakeSnapshot, model.ConfirmMembers)
 		from, to := 0, len(m.Nodes)

@@ -20,7 +20,7 @@ type auditor struct {
 
 // work reads until ctx ends.
 func (a *auditor) work(ctx context.Context) {
-	load, scopes := a.shared.Load, a.shared.Services().Scopes()
+	load, scopes := a.Load, a.shared.Services().Scopes()
 	next := a.At(load.WarmUp + a.Jitter(load.ObserveInterval))
 	for round := a.Preferred; a.Until(ctx, next); round++ {
 		scope := scopes[round%len(scopes)]

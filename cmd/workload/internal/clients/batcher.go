@@ -30,7 +30,6 @@ const (
 // After a write of unknown outcome the set stays as it is for the settling time, because that write may still arrive.
 type batcher struct {
 	*worker.Worker
-	load    model.Load
 	service model.Service
 	ip      string
 	ballast []model.Instance
@@ -46,15 +45,15 @@ type batcher struct {
 func (r *roster) joinBatchers(services []model.Service) {
 	for i := range r.Load.Variety.Batchers {
 		r.join(fmt.Sprint(model.Batcher, i+1), (i+1)%r.Cluster.Members(), func(w *worker.Worker) (actor, error) {
-			b := newBatcher(w, r.Load, i+1, services[i%len(services)])
+			b := newBatcher(w, i+1, services[i%len(services)])
 			return b, w.Connect(b.service.Namespace, b.recordRedo)
 		})
 	}
 }
 
-func newBatcher(w *worker.Worker, load model.Load, number int, service model.Service) *batcher {
-	b := &batcher{Worker: w, load: load, service: service, ip: naming.Batchers.Address(number)}
-	if load.Variety.Ballast && number == 1 {
+func newBatcher(w *worker.Worker, number int, service model.Service) *batcher {
+	b := &batcher{Worker: w, service: service, ip: naming.Batchers.Address(number)}
+	if w.Load.Variety.Ballast && number == 1 {
 		padding := map[string]string{"padding": strings.Repeat("x", ballastBytes)}
 		for i := range ballastInstances {
 			instance := b.instance(10_000+i, padding)
@@ -78,7 +77,7 @@ func (b *batcher) work(ctx context.Context) {
 	if b.ballast != nil { // such a batch is expensive
 		changeEvery = 5
 	}
-	for next := b.At(b.load.WarmUp + b.Jitter(time.Second/2)); b.Until(ctx, next); {
+	for next := b.At(b.Load.WarmUp + b.Jitter(time.Second/2)); b.Until(ctx, next); {
 		working := b.IsWorking()
 		b.mu.Lock()
 		free := working && !time.Now().Before(b.settled)
@@ -94,7 +93,7 @@ func (b *batcher) work(ctx context.Context) {
 			complete := b.record(node, model.Heartbeat)
 			complete(b.GRPC.Beat(ctx, b.service))
 		}
-		next = time.Now().Add(b.load.BeatInterval)
+		next = time.Now().Add(b.Load.BeatInterval)
 	}
 }
 
@@ -102,7 +101,7 @@ func (b *batcher) work(ctx context.Context) {
 func (b *batcher) redraw() []model.Instance {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.batch) > 0 && repeats(b.Worker, b.load) {
+	if len(b.batch) > 0 && repeats(b.Worker) {
 		b.batch, b.dropped = nil, append(b.dropped, b.batch...)
 		return b.ballast
 	}
@@ -110,7 +109,7 @@ func (b *batcher) redraw() []model.Instance {
 	var batch []model.Instance
 	certain := b.Random.IntN(batchPorts)
 	only := -1 // the one instance that may change
-	if changesLittle(b.Worker, b.load) {
+	if changesLittle(b.Worker) {
 		only = b.Random.IntN(batchPorts)
 		certain = -1
 		if len(b.batch) <= 1 {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestABatchNeverHasAndDropsAnInstance(t *testing.T) {
-	b := newBatcher(unconnected(), model.Load{}, 1, model.Service{})
+	b := newBatcher(unconnected(model.Load{}), 1, model.Service{})
 	for range 100 { // none is acknowledged
 		ports := map[int]bool{}
 		for _, instance := range append(b.redraw(), b.dropped...) {
@@ -23,6 +23,6 @@ func TestABatchNeverHasAndDropsAnInstance(t *testing.T) {
 }
 
 // unconnected returns a worker that can only draw.
-func unconnected() *worker.Worker {
-	return &worker.Worker{Recorder: new(history.Recorder), Random: rand.New(rand.NewPCG(1, 1))}
+func unconnected(load model.Load) *worker.Worker {
+	return &worker.Worker{Load: load, Recorder: new(history.Recorder), Random: rand.New(rand.NewPCG(1, 1))}
 }

@@ -14,16 +14,13 @@ import (
 type canary struct {
 	*worker.Worker
 	service model.Service
-	first   time.Time
-	read    model.ReadMode
-	healthy bool
 }
 
 // joinCanaries adds a canary for each node, if the load asks for that. They use the first of the persistent services.
 func (r *roster) joinCanaries(persistent []model.Service) {
-	if v := r.Load.Variety; v.CanaryAt > 0 && len(persistent) > 0 {
+	if r.Load.Variety.CanaryAt > 0 && len(persistent) > 0 {
 		r.joinAtEachNode("canary-", r.Load.Timeout, func(w *worker.Worker) (actor, error) {
-			return &canary{w, persistent[0], w.At(v.CanaryAt), strongestRead(r.Load), v.Basic}, nil
+			return &canary{w, persistent[0]}, nil
 		})
 	}
 }
@@ -31,10 +28,10 @@ func (r *roster) joinCanaries(persistent []model.Service) {
 func (c *canary) work(ctx context.Context) {
 	instance := model.Instance{
 		IP: naming.Canaries.Address(c.Preferred + 1), Port: 8080,
-		Cluster: model.DefaultCluster, Weight: 1, Enabled: true,
-		Healthy: c.healthy,
+		Cluster: model.DefaultCluster, Weight: 1, Enabled: true, Healthy: c.Load.Variety.Basic,
 	}
-	next, read := c.first, model.Record{Call: model.Query, Service: c.service, Read: c.read}
+	next := c.At(c.Load.Variety.CanaryAt)
+	read := model.Record{Call: model.Query, Service: c.service, Read: strongestRead(c.Load)}
 	for _, operation := range []model.Record{
 		read, {Call: model.Register, Service: c.service, Instance: &instance}, read,
 	} {

@@ -49,11 +49,9 @@ func (r *roster) joinChangers() (ephemeral, persistent []model.Service) {
 		}
 		r.joinChanger(i, change, service, model.ChangesWithin*time.Duration(i)/time.Duration(len(all)))
 	}
-	if r.Load.Variety.Watchers {
-		r.joinWatchersOf(ephemeral, persistent, model.ChangePrefix+"watcher-")
-	}
-	if r.Load.Variety.Watchers && r.Load.Variety.ChangesOverGRPC() {
-		r.joinWatchersOf(ephemeral, persistent, model.ChangeOverGRPC+"watcher-")
+	r.joinWatchers(ephemeral, persistent, model.ChangePrefix+"watcher-")
+	if r.Load.Variety.ChangesOverGRPC() {
+		r.joinWatchers(ephemeral, persistent, model.ChangeOverGRPC+"watcher-")
 	}
 	if len(described) > 0 && r.Load.ObserveInterval > 0 {
 		r.joinAtEachNode(model.ChangePrefix+"auditor-", r.observerTimeout(), func(w *worker.Worker) (actor, error) {
@@ -80,7 +78,7 @@ func (r *roster) joinChanger(index int, change changes.Change, service model.Ser
 	w.Preferred = node
 	w.Stay(worker.RetryDelay)
 	c := &changer{
-		batcher: &batcher{Worker: w, load: r.Load, service: service, ip: naming.Changers.Address(index + 1)},
+		batcher: &batcher{Worker: w, service: service, ip: naming.Changers.Address(index + 1)},
 		change:  change, delay: delay, ipv6: fmt.Sprintf("fd00:%d::%x", naming.Changers, index+1),
 	}
 	r.err = w.Connect(service.Namespace, c.recordRedo)
@@ -88,14 +86,14 @@ func (r *roster) joinChanger(index int, change changes.Change, service model.Ser
 }
 
 func (c *changer) work(ctx context.Context) {
-	c.heartbeatAt = c.At(c.load.WarmUp + c.delay + c.load.BeatInterval)
+	c.heartbeatAt = c.At(c.Load.WarmUp + c.delay + c.Load.BeatInterval)
 	for i, step := range c.change.Before {
-		if !c.stayAlive(ctx, c.At(c.load.WarmUp+c.delay+time.Duration(i)*changes.Pause)) {
+		if !c.stayAlive(ctx, c.At(c.Load.WarmUp+c.delay+time.Duration(i)*changes.Pause)) {
 			return
 		}
 		c.insist(ctx, step)
 	}
-	if !c.stayAlive(ctx, c.At(c.load.Variety.ChangesAt+c.delay)) {
+	if !c.stayAlive(ctx, c.At(c.Load.Variety.ChangesAt+c.delay)) {
 		return
 	}
 	for _, step := range c.change.Steps {
@@ -108,7 +106,7 @@ func (c *changer) work(ctx context.Context) {
 // stayAlive sends heartbeats until a moment. It returns false if ctx ends first.
 func (c *changer) stayAlive(ctx context.Context, moment time.Time) bool {
 	for c.heartbeatAt.Before(moment) && c.Until(ctx, c.heartbeatAt) {
-		c.heartbeatAt = time.Now().Add(c.load.BeatInterval)
+		c.heartbeatAt = time.Now().Add(c.Load.BeatInterval)
 		if c.GRPC != nil {
 			if len(c.batch) > 0 && c.GRPC.Published(c.service) == connected.Registered {
 				node, _ := c.GRPC.Server()

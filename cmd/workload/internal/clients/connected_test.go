@@ -204,7 +204,7 @@ func TestRedoneDeregistrationIsNotRepeated(t *testing.T) {
 		w, err := p.NewWorker(history.Discard(), time.Now(), "e1", time.Second)
 		require.NoError(t, err)
 		defer w.Close()
-		c := newEphemeralClient(w, p.Load, 1, 1, []model.Service{p.Services().Named("orders")})
+		c := newEphemeralClient(w, 1, 1, []model.Service{p.Services().Named("orders")})
 		require.NoError(t, w.Connect(c.service.Namespace, c.recordRedo))
 		c.register(t.Context())
 		require.NoError(t, c.GRPC.Deregister(t.Context(), c.service).Err)

@@ -20,7 +20,7 @@ type consumer struct {
 
 // work runs sessions until one lasts to the end.
 func (c *consumer) work(ctx context.Context) {
-	at := c.shared.Load.WarmUp + c.Jitter(2*time.Second)
+	at := c.Load.WarmUp + c.Jitter(2*time.Second)
 	for c.Until(ctx, c.At(at)) {
 		if err := c.session(ctx); err != nil {
 			c.History.Abort(err)
@@ -37,7 +37,7 @@ func (c *consumer) session(ctx context.Context) error {
 		return err
 	}
 	services = services[:min(len(services), 1+c.Random.IntN(3))]
-	if c.GRPC != nil && c.shared.Load.Variety.Repeats && !c.subscribeBefore(ctx, services) {
+	if c.GRPC != nil && c.Load.Variety.Repeats && !c.subscribeBefore(ctx, services) {
 		c.Disconnect() // that request could still replace a later subscription
 		return nil
 	}
@@ -45,7 +45,7 @@ func (c *consumer) session(ctx context.Context) error {
 	for _, service := range services {
 		f := service.subscription()
 		f.Filter.Clusters = drawClusters(c.Random)
-		if c.shared.Load.Variety.Basic {
+		if c.Load.Variety.Basic {
 			f.Filter = model.Filter{}
 		}
 		if c.Driven != nil {
@@ -55,9 +55,9 @@ func (c *consumer) session(ctx context.Context) error {
 		defer f.StopWatch()
 		subscriptions = append(subscriptions, f)
 	}
-	if c.GRPC != nil && !c.shared.Load.Variety.Basic {
+	if c.GRPC != nil && !c.Load.Variety.Basic {
 		selectSome(ctx, c.Worker, services[0])
-		listServices(ctx, c.Worker, services[0].Service, c.shared.Load.Variety.Extremes)
+		listServices(ctx, c.Worker, services[0].Service, c.Load.Variety.Extremes)
 	}
 	mean := draw.OneOf(c.Random, 8*time.Second, 15*time.Second, 45*time.Second)
 	switch {
@@ -67,7 +67,7 @@ func (c *consumer) session(ctx context.Context) error {
 		mean = draw.OneOf(c.Random, time.Second/4, time.Second/2, time.Second)
 	}
 	for i, f := range subscriptions {
-		end, working := worker.Active(c.shared.Load, c.Elapsed()+c.Jitter(mean)/time.Duration(len(subscriptions)))
+		end, working := worker.Active(c.Load, c.Elapsed()+c.Jitter(mean)/time.Duration(len(subscriptions)))
 		if !working || !c.Until(ctx, c.At(end)) {
 			<-ctx.Done()
 			return nil

@@ -6,16 +6,15 @@ import (
 	"time"
 
 	"muster/cmd/workload/internal/worker"
-	"muster/model"
 )
 
 // This file draws the phases of periodic work, which real clients do not share; see worker.IsCrowd.
 
 // pollingPhase returns by which share of their interval the polls of a subscriber are early. Subscribers that poll in
 // phase all miss a short episode or all meet it, so a few of them make a crowd.
-func pollingPhase(w *worker.Worker, load model.Load) float64 {
+func pollingPhase(w *worker.Worker) float64 {
 	const several = 10
-	if load.Subscribers < several && !load.RandomPhases {
+	if w.Load.Subscribers < several && !w.Load.RandomPhases {
 		return 0
 	}
 	return w.Random.Float64()

@@ -9,16 +9,11 @@ type deferred struct {
 }
 
 func (d deferred) work(ctx context.Context) {
-	if await(ctx, d.start) {
-		d.actor.work(ctx)
-	}
-}
-
-// await waits until a channel is closed. It returns false if ctx has ended.
-func await(ctx context.Context, signal <-chan struct{}) bool {
 	select {
-	case <-signal:
+	case <-d.start:
 	case <-ctx.Done():
 	}
-	return ctx.Err() == nil
+	if ctx.Err() == nil {
+		d.actor.work(ctx)
+	}
 }

@@ -102,7 +102,7 @@ func (r *roster) joinEphemeral() []model.Service {
 	services, paced := r.Services().Ephemeral(), r.Load.EphemeralClients+r.Load.PersistentClients
 	for i := range r.Load.EphemeralClients {
 		r.join(fmt.Sprintf("e%d", i+1), r.placement.Ephemeral[i], func(w *worker.Worker) (actor, error) {
-			c, owner := newEphemeralClient(w, r.Load, paced, i+1, services), r.admit(w)
+			c, owner := newEphemeralClient(w, paced, i+1, services), r.admit(w)
 			for _, one := range c.all {
 				one.owner = owner
 			}
@@ -116,9 +116,8 @@ func (r *roster) joinEphemeral() []model.Service {
 }
 
 // newEphemeralClient returns the client with a number, from 1, of that many paced clients.
-func newEphemeralClient(
-	w *worker.Worker, load model.Load, clients, number int, services []model.Service,
-) *ephemeralClient {
+func newEphemeralClient(w *worker.Worker, clients, number int, services []model.Service) *ephemeralClient {
+	load := w.Load
 	all := make([]*ephemeralClient, max(load.InstancesPerClient, 1))
 	for i := range all {
 		service := services[(number-1+i*len(services)/len(all))%len(services)]
@@ -215,7 +214,7 @@ func paceOf(load model.Load, clients int) time.Duration {
 // work performs the scheduled actions until none is left or ctx ends.
 func (c *ephemeralClient) work(ctx context.Context) {
 	if c.load.Variety.Subscribing && c.Until(ctx, c.At(c.load.WarmUp)) {
-		c.unfollow = followOwn(ctx, c.Worker, *c.load, sharedService{Service: c.service, ephemeral: true})
+		c.unfollow = followOwn(ctx, c.Worker, sharedService{Service: c.service, ephemeral: true})
 	}
 	for {
 		moment, do := c.due()

@@ -47,7 +47,7 @@ func openingWritesOf(load model.Load, clients, number int) int {
 // begin writes until the client's opening writes are acknowledged, and then reads them. It returns early if the client
 // must stop.
 func (c *persistentClient) begin(ctx context.Context) {
-	for moment := c.opensAt; ; {
+	for moment := c.At(c.Load.WarmUp); ; {
 		moment = moment.Add(c.Jitter(openingPause))
 		if !c.end.IsZero() && !moment.Before(c.end) || !c.Until(ctx, moment) || c.MustStop() {
 			return
@@ -55,7 +55,7 @@ func (c *persistentClient) begin(ctx context.Context) {
 		before := c.acknowledged
 		switch {
 		case before >= c.opening:
-			c.Query(ctx, c.service, false, c.reads[c.Random.IntN(len(c.reads))])
+			c.read(ctx)
 			return
 		case c.open != nil:
 			c.write(ctx, *c.open)
@@ -75,7 +75,8 @@ func (c *persistentClient) begin(ctx context.Context) {
 
 // conclude makes a linearizable read at the stop, if the load asks for such reads and none has succeeded.
 func (c *persistentClient) conclude(ctx context.Context) {
-	if c.pace > 0 && c.share > 0 && slices.Contains(c.reads, model.ReadLinearizable) && !c.History.HasRead() {
+	queries := c.pace > 0 && c.Load.ReadShare > 0
+	if queries && slices.Contains(c.reads, model.ReadLinearizable) && !c.History.HasRead() {
 		c.Query(ctx, c.service, false, model.ReadLinearizable)
 	}
 }

@@ -15,7 +15,6 @@ import (
 // clients wait, so they notice the end of an outage only when their own timeouts let them.
 type failoverProbe struct {
 	*worker.Worker
-	load    model.Load
 	service model.Service
 }
 
@@ -26,16 +25,16 @@ func (r *roster) joinFailoverProbe() {
 	}
 	r.joinAtEachNode("failover-", r.Load.Timeout, func(w *worker.Worker) (actor, error) {
 		w.Lockstep = 0
-		return &failoverProbe{w, r.Load, r.Services().Named(model.FailoverService)}, nil
+		return &failoverProbe{w, r.Services().Named(model.FailoverService)}, nil
 	})
 }
 
 func (f *failoverProbe) work(ctx context.Context) {
 	var pending sync.WaitGroup
 	defer pending.Wait()
-	round := f.load.FailoverProbe * time.Duration(len(f.Nodes))
-	for at := f.load.WarmUp + f.load.FailoverProbe*time.Duration(f.Preferred); ; at += round {
-		resumes, working := worker.Active(f.load, at)
+	round := f.Load.FailoverProbe * time.Duration(len(f.Nodes))
+	for at := f.Load.WarmUp + f.Load.FailoverProbe*time.Duration(f.Preferred); ; at += round {
+		resumes, working := worker.Active(f.Load, at)
 		if !working || !f.Until(ctx, f.At(at)) || f.MustStop() {
 			return
 		}

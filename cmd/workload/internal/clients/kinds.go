@@ -48,7 +48,7 @@ func (r *roster) joinAll() {
 	persistent = append(persistent, sharedPersistent...)
 	r.joinCanaries(persistent)
 	persistent = slices.Concat(persistent, probed, r.joinSparseWriter())
-	r.joinWatchers(ephemeral, persistent)
+	r.joinWatchers(ephemeral, persistent, "watcher-")
 	r.joinScripts()
 	changedEphemeral, changedPersistent := r.joinChangers()
 	ephemeral = append(ephemeral, changedEphemeral...)

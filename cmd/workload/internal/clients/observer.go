@@ -13,7 +13,6 @@ import (
 type observer struct {
 	*worker.Worker
 	ephemeral, persistent []model.Service
-	first, interval       time.Duration
 }
 
 // joinObservers adds an observer for each node. It lists the given services, and those of scripts.
@@ -23,19 +22,13 @@ func (r *roster) joinObservers(ephemeral, persistent []model.Service) {
 	r.joinAtEachNode("observer-", r.observerTimeout(), func(w *worker.Worker) (actor, error) {
 		// Stagger the observers, so that one of them sees a fault soon.
 		turn := r.Load.ObserveInterval * time.Duration(w.Preferred) / time.Duration(len(w.Nodes))
-		return &observer{
-			Worker: w, ephemeral: ephemeral, persistent: persistent, first: r.Load.WarmUp + turn,
-			interval: r.Load.ObserveInterval,
-		}, nil
+		o := &observer{w, ephemeral, persistent}
+		return periodic{w, r.Load.WarmUp + turn, r.Load.ObserveInterval, o.observe}, nil
 	})
 }
 
 // observerTimeout returns the timeout of a client that reads once in each ObserveInterval.
 func (r *roster) observerTimeout() time.Duration { return min(r.Load.Timeout, r.Load.ObserveInterval) }
-
-func (o *observer) work(ctx context.Context) {
-	o.Repeat(ctx, o.first, o.interval, o.observe)
-}
 
 // observe lists each service once. It ends the round early if the node does not answer.
 func (o *observer) observe(ctx context.Context) {

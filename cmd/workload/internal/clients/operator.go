@@ -41,7 +41,7 @@ type managed struct {
 func (o *operator) work(ctx context.Context) {
 	for i, service := range o.shared.services {
 		// The transient persistent service gets no settings, so that services expire with and without them.
-		if i%o.shared.Load.Variety.Operators == o.number-1 && (service.ephemeral || !service.transient) {
+		if i%o.Load.Variety.Operators == o.number-1 && (service.ephemeral || !service.transient) {
 			o.managed = append(o.managed, &managed{
 				Service: service.Service, created: true, ephemeral: service.ephemeral,
 			})
@@ -66,7 +66,7 @@ func (o *operator) work(ctx context.Context) {
 			service.Name = o.shared.Services().Named(fmt.Sprintf("contested-%d", contests)).Name
 			o.managed = append(o.managed, &managed{Service: service, own: true, contested: true})
 			o.change(ctx, len(o.managed)-1)
-		case o.Random.IntN(o.shared.Load.Variety.Operators) == 0:
+		case o.Random.IntN(o.Load.Variety.Operators) == 0:
 			o.change(ctx, o.Random.IntN(len(o.managed)))
 		}
 	}
@@ -75,7 +75,7 @@ func (o *operator) work(ctx context.Context) {
 // createShared creates some of the shared services just before their first instances arrive. It then leaves half of
 // those alone, so that no update hides the loss of a creation.
 func (o *operator) createShared(ctx context.Context) {
-	if !o.Until(ctx, o.At(o.shared.Load.WarmUp-time.Second/2)) {
+	if !o.Until(ctx, o.At(o.Load.WarmUp-time.Second/2)) {
 		return
 	}
 	for index := len(o.managed) - 1; index >= 0; index-- {

@@ -39,31 +39,21 @@ type persistentClient struct {
 	*worker.Worker
 	// owner is nil unless operations can name the client.
 	owner   *owner
-	load    *model.Load
 	service model.Service
 	ip      string        // of all its instances
 	pace    time.Duration // mean time between operations; 0: no operations
-	share   float64       // of queries among operations
 	reads   []model.ReadMode
 	first   time.Time
 	end     time.Time // zero: never
 	owned   []slot
 	open    *openWrite
-	scopes  bool
-	// pads is set if its metadata have the greatest length.
-	pads bool
-	// basic is model.Variety.Basic.
-	basic bool
 	// writeAt is when it writes again after it has abandoned a write.
 	writeAt time.Time
-	// rewriteAll is model.Load.RewriteAll.
-	rewriteAll bool
 	// onceAt is when the next write-once address is due, and oncePause the mean pause after that.
 	onceAt    time.Time
 	oncePause time.Duration
-	// opening is the number of writes that it begins with, at opensAt. acknowledged counts all its successful writes.
+	// opening is the number of writes that it begins with. acknowledged counts all its successful writes.
 	opening, acknowledged int
-	opensAt               time.Time
 }
 
 // slot is an address that the client owns.
@@ -89,7 +79,7 @@ func (r *roster) joinPersistent() []model.Service {
 	services, paced := r.Services().Persistent(), r.Load.EphemeralClients+r.Load.PersistentClients
 	for i := range r.Load.PersistentClients {
 		r.join(fmt.Sprintf("p%d", i+1), r.placement.Persistent[i], func(w *worker.Worker) (actor, error) {
-			c := newPersistentClient(w, r.Load, paced, i+1, services[i%len(services)])
+			c := newPersistentClient(w, paced, i+1, services[i%len(services)])
 			c.owner = r.admit(w)
 			return c, w.Connect(c.service.Namespace, nil)
 		})
@@ -97,15 +87,12 @@ func (r *roster) joinPersistent() []model.Service {
 	return services
 }
 
-func newPersistentClient(
-	w *worker.Worker, load model.Load, clients, number int, service model.Service,
-) *persistentClient {
+func newPersistentClient(w *worker.Worker, clients, number int, service model.Service) *persistentClient {
+	load := w.Load
 	c := &persistentClient{
-		Worker: w, load: &load, service: service, ip: naming.PersistentClients.Address(number),
-		pace:  paceOf(load, clients),
-		share: load.ReadShare, reads: load.ReadModesOf(false), scopes: load.Variety.Scopes, oncePause: onceEvery,
-		rewriteAll: load.RewriteAll, opening: openingWritesOf(load, load.PersistentClients, number),
-		opensAt: w.At(load.WarmUp), pads: load.Variety.Ballast && load.Variety.Batchers == 0, basic: load.Variety.Basic,
+		Worker: w, service: service, ip: naming.PersistentClients.Address(number), pace: paceOf(load, clients),
+		reads: load.ReadModesOf(false), oncePause: onceEvery,
+		opening: openingWritesOf(load, load.PersistentClients, number),
 	}
 	c.first = c.At(load.WarmUp + time.Duration(c.Random.Float64()*float64(c.pace)))
 	if load.Stop > 0 {
@@ -144,7 +131,7 @@ func (c *persistentClient) work(ctx context.Context) {
 
 // operate does one operation of the load.
 func (c *persistentClient) operate(ctx context.Context) {
-	switch read := c.Random.Float64() < c.share; {
+	switch read := c.Random.Float64() < c.Load.ReadShare; {
 	case c.open != nil && !time.Now().Before(c.open.againAt):
 		c.write(ctx, *c.open)
 	case c.open != nil || read || time.Now().Before(c.writeAt):
@@ -183,10 +170,10 @@ func (c *persistentClient) draw() openWrite {
 	if !c.owned[at].registered || c.Random.Float64() < registerShare {
 		operation.Call = model.Register
 		instance.Metadata = map[string]string{naming.VersionKey: nextVersion(c.Worker)}
-		if c.pads {
-			instance.Metadata = withBallast(instance.Metadata, c.basic)
+		if v := c.Load.Variety; v.Ballast && v.Batchers == 0 {
+			instance.Metadata = withBallast(instance.Metadata, v.Basic)
 		}
-		if c.scopes {
+		if c.Load.Variety.Scopes {
 			instance.Weight = draw.Weight(c.Random)
 			instance.Enabled = c.owned[at].once || c.Random.Float64() >= disabledShare
 		}
@@ -197,7 +184,7 @@ func (c *persistentClient) draw() openWrite {
 // nextSlot chooses the address of the next write.
 func (c *persistentClient) nextSlot() int {
 	now := time.Now()
-	if c.rewriteAll || now.Before(c.onceAt) {
+	if c.Load.RewriteAll || now.Before(c.onceAt) {
 		return c.freeSlot()
 	}
 	c.onceAt = now.Add(c.Jitter(c.oncePause))
@@ -208,7 +195,7 @@ func (c *persistentClient) nextSlot() int {
 // addSlot adds an address and returns its index.
 func (c *persistentClient) addSlot(once bool) int {
 	added := slot{cluster: model.DefaultCluster, once: once}
-	if c.scopes {
+	if c.Load.Variety.Scopes {
 		added.cluster = draw.OneOf(c.Random, clusters...)
 	}
 	c.owned = append(c.owned, added)

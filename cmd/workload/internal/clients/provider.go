@@ -111,13 +111,13 @@ func (p *provider) connect() error {
 func (p *provider) followOffers(ctx context.Context) {
 	for _, o := range p.offers {
 		service := sharedService{Service: o.service, ephemeral: o.instance.Ephemeral}
-		p.unfollow = append(p.unfollow, followOwn(ctx, p.Worker, p.shared.Load, service))
+		p.unfollow = append(p.unfollow, followOwn(ctx, p.Worker, service))
 	}
 }
 
 // work follows the schedule, and then keeps the instances alive until ctx ends.
 func (p *provider) work(ctx context.Context) {
-	if !p.Until(ctx, p.At(p.shared.Load.WarmUp)) {
+	if !p.Until(ctx, p.At(p.Load.WarmUp)) {
 		return
 	}
 	p.followOffers(ctx)
@@ -172,7 +172,7 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 	}
 	switch answer := p.send(ctx, o, model.Heartbeat, o.instance); {
 	case answer.Outcome == model.OK:
-		o.due = time.Now().Add(p.shared.Load.BeatInterval)
+		o.due = time.Now().Add(p.Load.BeatInterval)
 		p.afterHeartbeat(ctx, o)
 	case errors.Is(answer.Err, client.ErrNotRegistered):
 		o.owed, o.due = model.Register, time.Now()
@@ -184,16 +184,12 @@ func (p *provider) maintain(ctx context.Context, o *offer) {
 // follow does the provider's part of a round.
 func (p *provider) follow(ctx context.Context, r round) {
 	mine := r.turn == p.number-1
-	if r.kind == restart {
-		if mine && p.GRPC != nil {
-			p.restart(ctx)
-		}
+	switch {
+	case r.kind == restart && mine && p.GRPC != nil:
+		p.restart(ctx)
 		return
-	}
-	if r.kind == redeploy {
-		if mine {
-			p.redeploy(ctx)
-		}
+	case r.kind == redeploy && mine:
+		p.redeploy(ctx)
 		return
 	}
 	at := slices.IndexFunc(p.offers, func(o *offer) bool { return o.service == r.service })
@@ -201,7 +197,7 @@ func (p *provider) follow(ctx context.Context, r round) {
 		return
 	}
 	switch o := p.offers[at]; {
-	case r.kind == single && (mine || p.Random.IntN(p.shared.Load.Variety.Providers) == 0):
+	case r.kind == single && (mine || p.Random.IntN(p.Load.Variety.Providers) == 0):
 		p.change(ctx, o)
 	case r.kind == churn && mine:
 		p.churn(ctx, o)
@@ -244,15 +240,15 @@ func (p *provider) change(ctx context.Context, o *offer) {
 	}
 	version := nextVersion(p.Worker)
 	switch draw := p.Random.IntN(10); {
-	case o.wanted && repeats(p.Worker, p.shared.Load):
+	case o.wanted && repeats(p.Worker):
 		p.writeAgain(ctx, o)
 	case !o.wanted || draw < 5:
 		p.register(ctx, o, version)
-	case draw < 8 || p.shared.Load.Variety.Basic:
+	case draw < 8 || p.Load.Variety.Basic:
 		p.write(ctx, o, model.Deregister)
 	case o.edited:
 		p.edit(ctx, o, version)
-	case o.lapsed && p.shared.Load.Variety.NewestAPI <= 1:
+	case o.lapsed && p.Load.Variety.NewestAPI <= 1:
 		// It may have expired. Nacos 1.x refuses its update with status 500, which looks like a failure of the node.
 		// Clients do not know their server's profile, so only loads with a newer API send such updates.
 		p.register(ctx, o, version)
@@ -269,7 +265,7 @@ func (p *provider) override(ctx context.Context, o *offer, version string) {
 	override.Metadata = p.shared.drawMetadata(p.Random, version)
 	override.Metadata["override"] = version
 	delete(override.Metadata, naming.VersionKey)
-	if !p.shared.Load.Variety.Patches {
+	if !p.Load.Variety.Patches {
 		p.send(ctx, o, model.Update, override)
 		return
 	}
@@ -304,12 +300,12 @@ func (p *provider) redraw(o *offer, version string) {
 	i.Weight, i.Enabled = draw.Weight(p.Random), p.Random.IntN(6) > 0
 	i.Metadata = p.shared.drawMetadata(p.Random, version)
 	i.Healthy = i.Ephemeral && (!p.UsesGRPC() || p.Random.IntN(4) > 0)
-	if p.shared.Load.Variety.Basic {
+	if p.Load.Variety.Basic {
 		i.Enabled, i.Healthy = true, true
 	}
 	p.redrawUnusual(i)
 	switch {
-	case before.Metadata == nil || !changesLittle(p.Worker, p.shared.Load):
+	case before.Metadata == nil || !changesLittle(p.Worker):
 	case o.wanted:
 		*i = stepTowards(p.Random, before, *i)
 	default: // its return is the change
@@ -334,7 +330,7 @@ func (p *provider) write(ctx context.Context, o *offer, call model.Call) {
 	case p.send(ctx, o, call, o.instance).Outcome != model.OK:
 		o.owed, o.due = call, p.RetryAt(worker.RetryDelay)
 	case o.wanted && o.instance.Ephemeral:
-		o.owed, o.due = "", time.Now().Add(p.shared.Load.BeatInterval)
+		o.owed, o.due = "", time.Now().Add(p.Load.BeatInterval)
 	default:
 		o.owed, o.due = "", time.Time{}
 	}

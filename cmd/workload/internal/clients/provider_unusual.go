@@ -81,7 +81,7 @@ func placeAtLimits(i *model.Instance, provider int) {
 
 // redrawUnusual sometimes replaces the content of an instance by defaults, which a request may omit, or by extremes.
 func (p *provider) redrawUnusual(i *model.Instance) {
-	v := p.shared.Load.Variety
+	v := p.Load.Variety
 	if v.Omissions && p.Random.IntN(4) == 0 {
 		i.Weight = 1
 	}
@@ -102,7 +102,7 @@ func (p *provider) redrawUnusual(i *model.Instance) {
 // exceedLimit sometimes registers an instance with metadata that are one character too long. If the node refuses, that
 // must have no effect. A connection would repeat the refused request for ever, so only providers without one try.
 func (p *provider) exceedLimit(ctx context.Context, o *offer) {
-	if p.shared.Load.Variety.Extremes && p.GRPC == nil && p.free(o) && p.Random.IntN(16) == 0 {
+	if p.Load.Variety.Extremes && p.GRPC == nil && p.free(o) && p.Random.IntN(16) == 0 {
 		long := o.instance
 		long.Metadata = paddedTo(long.Metadata, api.MaxMetadata+1)
 		p.send(ctx, o, model.Register, long)
@@ -121,11 +121,11 @@ func (p *provider) churn(ctx context.Context, o *offer) {
 
 // afterHeartbeat sometimes stops the heartbeats of an instance for a while, or updates a part of its values.
 func (p *provider) afterHeartbeat(ctx context.Context, o *offer) {
-	switch v := p.shared.Load.Variety; {
+	switch v := p.Load.Variety; {
 	case !p.IsWorking():
 	case v.Lapses && p.canSkipHeartbeats() && p.Random.IntN(gapEvery) == 0:
 		gap := shortestGap + time.Duration(p.Random.Int64N(int64(longestGap-shortestGap)))
-		o.due = time.Now().Add(gap * max(p.shared.Load.BeatInterval/usualHeartbeat, 1))
+		o.due = time.Now().Add(gap * max(p.Load.BeatInterval/usualHeartbeat, 1))
 		o.lapsed = true
 	case v.Omissions && v.Patches && !o.edited && p.free(o) && time.Since(o.overridden) > patchAfter:
 		p.override(ctx, o, nextVersion(p.Worker))
@@ -140,7 +140,7 @@ func (p *provider) canSkipHeartbeats() bool {
 // drawKept returns the parts that an update leaves out; see model.Record.Names. A part that has its default would not
 // show whether it was kept, so such updates often disable the instance.
 func (p *provider) drawKept(o *offer, update *model.Instance) []string {
-	if !p.shared.Load.Variety.Omissions {
+	if !p.Load.Variety.Omissions {
 		return nil
 	}
 	update.Enabled = p.Random.IntN(2) == 0

@@ -12,9 +12,7 @@ import (
 // This file holds what clients do with model.Variety.Repeats.
 
 // repeats draws whether a client's next request repeats or undoes an earlier one.
-func repeats(w *worker.Worker, load model.Load) bool {
-	return load.Variety.Repeats && w.Random.IntN(3) == 0
-}
+func repeats(w *worker.Worker) bool { return w.Load.Variety.Repeats && w.Random.IntN(3) == 0 }
 
 // writeAgain registers an instance as it is, after up to two deregistrations. Each request goes to any node, which may
 // not have the previous one yet.

@@ -27,7 +27,6 @@ type requester struct {
 	// consumer has the request's whole URL.
 	consumer protocol.Node
 	service  model.Service
-	from     time.Duration
 	// transport has no proxy, and follows no redirect, so requests reach only the consumer. Each request has its own
 	// connection, because one that a restart has broken would fail a request through no fault of the consumer.
 	transport *http.Transport
@@ -39,7 +38,7 @@ func (r *roster) joinRequesters() {
 		r.join("user-of-"+consumer.Name, 0, func(w *worker.Worker) (actor, error) {
 			return requester{
 				Worker: w, request: r.Applications.Request.WithDefaults(), consumer: consumer,
-				secrets: r.Secrets, service: r.Applications.Scoped(), from: r.Load.WarmUp,
+				secrets: r.Secrets, service: r.Applications.Scoped(),
 				transport: &http.Transport{DialContext: r.Cluster.Dialer(), DisableKeepAlives: true},
 			}, nil
 		})
@@ -49,7 +48,7 @@ func (r *roster) joinRequesters() {
 func (c requester) work(ctx context.Context) {
 	var open sync.WaitGroup
 	defer open.Wait()
-	c.Repeat(ctx, c.from, c.request.Interval(), func(ctx context.Context) {
+	c.Repeat(ctx, c.Load.WarmUp, c.request.Interval(), func(ctx context.Context) {
 		open.Go(func() {
 			if record := c.send(ctx); ctx.Err() == nil {
 				c.History.Print(record)

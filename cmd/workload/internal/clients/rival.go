@@ -20,7 +20,6 @@ import (
 // rival leaves at most one of each open.
 type rival struct {
 	*worker.Worker
-	load    model.Load
 	service model.Service
 	// removalOpen is set once a deregistration had an unknown outcome, and repeatOpen once a repeated write had one.
 	removalOpen, repeatOpen bool
@@ -34,14 +33,14 @@ func (r *roster) joinRivals() []model.Service {
 	service := r.Services().Named("rivals")
 	for i := range r.Load.Variety.Rivals {
 		r.join(fmt.Sprintf("rival-%d", i+1), i%r.Cluster.Members(), func(w *worker.Worker) (actor, error) {
-			return &rival{Worker: w, load: r.Load, service: service}, w.Connect(service.Namespace, nil)
+			return &rival{Worker: w, service: service}, w.Connect(service.Namespace, nil)
 		})
 	}
 	return []model.Service{service}
 }
 
 func (r *rival) work(ctx context.Context) {
-	pace := cmp.Or(r.load.Variety.RivalPace, model.DefaultPace)
+	pace := cmp.Or(r.Load.Variety.RivalPace, model.DefaultPace)
 	r.Every(ctx, pace, func() {
 		// A node that a fault has just hit would hold up the read, and then never get a write.
 		if r.Random.IntN(2) == 0 {
@@ -54,7 +53,7 @@ func (r *rival) work(ctx context.Context) {
 }
 
 func (r *rival) read(ctx context.Context) {
-	r.Ask(ctx, r.Preferred, model.Record{Call: model.Query, Service: r.service, Read: strongestRead(r.load)})
+	r.Ask(ctx, r.Preferred, model.Record{Call: model.Query, Service: r.service, Read: strongestRead(r.Load)})
 }
 
 // write registers or deregisters one of the instances.
@@ -62,7 +61,7 @@ func (r *rival) write(ctx context.Context) model.Phase {
 	instance := model.Instance{
 		IP: naming.Rivals.Address(draw.OneOf(r.Random, 1, 1, 1, 2)), Port: 8080,
 		Cluster: model.DefaultCluster, Weight: 1,
-		Enabled: true, Healthy: r.load.Variety.Basic,
+		Enabled: true, Healthy: r.Load.Variety.Basic,
 	}
 	operation := model.Record{Call: model.Deregister, Service: r.service, Instance: &instance}
 	if r.removalOpen || r.Random.IntN(8) > 0 {
@@ -71,7 +70,7 @@ func (r *rival) write(ctx context.Context) model.Phase {
 	}
 	outcome := r.Ask(ctx, r.Preferred, operation).Outcome
 	r.removalOpen = r.removalOpen || outcome == model.Unknown && operation.Call == model.Deregister
-	if outcome == model.OK && operation.Call == model.Register && !r.repeatOpen && repeats(r.Worker, r.load) {
+	if outcome == model.OK && operation.Call == model.Register && !r.repeatOpen && repeats(r.Worker) {
 		return r.writeAgain(ctx, operation)
 	}
 	return outcome

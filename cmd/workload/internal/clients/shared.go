@@ -43,8 +43,8 @@ func (s sharedService) subscription() *worker.Subscription {
 
 // followOwn subscribes to a service on the connection that holds the client's instances, if the load asks for that. It
 // returns the function that ends the subscription in the history, but not at the registry.
-func followOwn(ctx context.Context, w *worker.Worker, load model.Load, service sharedService) (end func()) {
-	if !load.Variety.Subscribing || w.GRPC == nil {
+func followOwn(ctx context.Context, w *worker.Worker, service sharedService) (end func()) {
+	if !w.Load.Variety.Subscribing || w.GRPC == nil {
 		return func() {}
 	}
 	s := service.subscription()

@@ -11,9 +11,7 @@ import (
 )
 
 // changesLittle draws whether a client's next write is a small change; see model.Variety.SmallChanges.
-func changesLittle(w *worker.Worker, load model.Load) bool {
-	return load.Variety.SmallChanges && w.Random.IntN(3) > 0
-}
+func changesLittle(w *worker.Worker) bool { return w.Load.Variety.SmallChanges && w.Random.IntN(3) > 0 }
 
 // stepTowards returns an instance with one of its differences from a goal removed: a field, or one key of its metadata.
 // A node that leaves that part out of a comparison, a checksum or a merge then misses the whole write.

@@ -37,7 +37,7 @@ func TestEachStepRemovesOneDifference(t *testing.T) {
 func TestSmallChangesOfABatchTouchOneInstance(t *testing.T) {
 	singles := func(small bool) (count int) {
 		load := model.Load{Variety: model.Variety{SmallChanges: small}}
-		b := newBatcher(unconnected(), load, 1, model.Service{})
+		b := newBatcher(unconnected(load), 1, model.Service{})
 		for range 1000 {
 			before, touched := b.batch, map[int]bool{}
 			after := b.redraw()

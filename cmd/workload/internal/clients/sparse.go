@@ -18,7 +18,6 @@ const sparsePace = 3 * time.Second
 // and deregisters each address at most once.
 type sparseWriter struct {
 	*worker.Worker
-	load     model.Load
 	services []model.Service
 }
 
@@ -28,7 +27,7 @@ func (r *roster) joinSparseWriter() []model.Service {
 		return nil
 	}
 	services := r.Services().Sparse()
-	r.join("sparse", 0, func(w *worker.Worker) (actor, error) { return &sparseWriter{w, r.Load, services}, nil })
+	r.join("sparse", 0, func(w *worker.Worker) (actor, error) { return &sparseWriter{w, services}, nil })
 	return services
 }
 
@@ -38,7 +37,7 @@ func (s *sparseWriter) work(ctx context.Context) {
 		service := s.services[turn%len(s.services)]
 		instance := model.Instance{
 			IP: naming.SparseWriter.Address(1 + turn%model.MaxClients), Port: 8080 + turn/model.MaxClients,
-			Cluster: model.DefaultCluster, Weight: draw.Weight(s.Random), Enabled: true, Healthy: s.load.Variety.Basic,
+			Cluster: model.DefaultCluster, Weight: draw.Weight(s.Random), Enabled: true, Healthy: s.Load.Variety.Basic,
 		}
 		operation := model.Record{Call: model.Register, Service: service, Instance: &instance}
 		if old := registered[service]; s.Random.IntN(2) < len(old) {

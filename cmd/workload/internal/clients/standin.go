@@ -26,9 +26,9 @@ func (r *roster) joinStandIn() {
 	service := r.Applications.Scoped()
 	r.join(r.StandIn, draw.Stream(r.Seed, r.StandIn).IntN(r.Cluster.Members()), func(w *worker.Worker) (actor, error) {
 		if r.StandIn == standInConsumer {
-			return newSubscriber(w, r.Load, service)
+			return newSubscriber(w, service)
 		}
-		c := newEphemeralClient(w, r.Load, 1, 1, []model.Service{service})
+		c := newEphemeralClient(w, 1, 1, []model.Service{service})
 		c.instance.IP = r.StandIn
 		return c, w.Connect(service.Namespace, c.recordRedo)
 	})

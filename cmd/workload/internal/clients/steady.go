@@ -242,7 +242,7 @@ func (p *pacer) Close() {
 func (l *lane) reconnect() (err error) {
 	switch isNew := l.usedAt.IsZero(); {
 	case l.Driven == nil:
-		err = l.Connect(cmp.Or(l.pacer.roster.Load.Namespace, model.DefaultNamespace), l.InvokeRedo)
+		err = l.Connect(cmp.Or(l.Load.Namespace, model.DefaultNamespace), l.InvokeRedo)
 	case !isNew:
 		l.disconnect()
 		err = l.Redrive()
@@ -280,10 +280,9 @@ func (l *lane) address() string {
 // lease, and none of its other habits.
 func (l *lane) provide(ip string, port int, services ...model.Service) {
 	const usualInterval = 5 * time.Second // a load of scripts over gRPC has none
-	of := &l.pacer.roster.Load
 	load := model.Load{
-		Protocol: of.ProtocolOf(l.Name), BeatInterval: cmp.Or(of.BeatInterval, usualInterval),
-		Lease: of.Lease, UnhealthyAfter: of.UnhealthyAfter, Timeout: of.Timeout,
+		Protocol: l.Load.ProtocolOf(l.Name), BeatInterval: cmp.Or(l.Load.BeatInterval, usualInterval),
+		Lease: l.Load.Lease, UnhealthyAfter: l.Load.UnhealthyAfter, Timeout: l.Load.Timeout,
 	}
 	all := make([]*ephemeralClient, len(services))
 	for i, service := range services {

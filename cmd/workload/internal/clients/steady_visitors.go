@@ -60,9 +60,7 @@ func (r *roster) joinVisitors(node int, ephemeral, persistent []model.Service) {
 	}
 	if calls.Subscribers {
 		r.join(name+"-subscriber", node, func(w *worker.Worker) (actor, error) {
-			load := r.Load
-			load.WarmUp = r.steadyFrom()
-			return &watcher{w, load, []sharedService{
+			return &watcher{w, r.steadyFrom(), []sharedService{
 				{Service: ephemeral[0], ephemeral: true}, {Service: ephemeral[1], ephemeral: true},
 			}}, nil
 		})
@@ -92,12 +90,11 @@ func (l *lane) reside(ctx context.Context, services []model.Service) {
 // visit registers an instance, registers it again with other values, updates it and deregisters it. It repeats each
 // write until that succeeds, or has failed for long enough to violate a bound. wait passes some time.
 func (l *lane) visit(ctx context.Context, write func(model.Call, bool) bool, wait func(time.Duration)) {
-	load := &l.pacer.roster.Load
 	for _, call := range []model.Call{model.Register, model.Register, model.Update, model.Deregister} {
 		if call == model.Update && !offersUpdates(l.Worker) {
 			call = model.Register
 		}
-		deadline := time.Now().Add(2*load.SteadyCalls.Hold + load.Timeout)
+		deadline := time.Now().Add(2*l.Load.SteadyCalls.Hold + l.Load.Timeout)
 		for isRetry := false; ctx.Err() == nil && !write(call, isRetry); isRetry = true {
 			if time.Now().After(deadline) {
 				break
@@ -105,7 +102,7 @@ func (l *lane) visit(ctx context.Context, write func(model.Call, bool) bool, wai
 			wait(steadyPause)
 		}
 		if call != model.Deregister {
-			wait(load.SteadyCalls.Hold)
+			wait(l.Load.SteadyCalls.Hold)
 		}
 	}
 }
@@ -164,7 +161,7 @@ func (l *lane) visitPersistent(ctx context.Context, service model.Service, turn 
 		IP: naming.Visitors.Address(l.Preferred + 1), Port: instancePort + turn%visitorPorts,
 		Cluster: model.DefaultCluster, Healthy: true, Enabled: true,
 	}
-	query := model.Record{Call: model.Query, Service: service, Read: strongestRead(l.pacer.roster.Load)}
+	query := model.Record{Call: model.Query, Service: service, Read: strongestRead(l.Load)}
 	var operation model.Record
 	isKnown := false // a write has succeeded
 	write := func(call model.Call, isRetry bool) bool {
@@ -213,9 +210,8 @@ func (l *lane) die(ctx context.Context, services []model.Service, turn int) {
 		services = services[1:]
 	}
 	l.provide(naming.Mortals.Address(l.Preferred+1), instancePort+turn%visitorPorts, services...)
-	load := l.pacer.roster.Load
 	for _, e := range l.provider.all {
-		if lease := load.SteadyCalls.Lease; lease > 0 && l.Driven == nil && !l.UsesGRPC() {
+		if lease := l.Load.SteadyCalls.Lease; lease > 0 && l.Driven == nil && !l.UsesGRPC() {
 			e.lease = model.Load{Lease: lease, BeatInterval: e.interval}.LeaseMetadata()
 			e.renew()
 		}

@@ -23,18 +23,18 @@ func (r *roster) joinSubscribers(services []model.Service) {
 	for i := range r.Load.Subscribers {
 		r.join(fmt.Sprintf("s%d", i+1), r.placement.Subscribers[i], func(w *worker.Worker) (actor, error) {
 			w.Drained = r.drained
-			return newSubscriber(w, r.Load, services[i%len(services)])
+			return newSubscriber(w, services[i%len(services)])
 		})
 	}
 }
 
 // newSubscriber returns a subscriber with its connection or socket.
-func newSubscriber(w *worker.Worker, load model.Load, service model.Service) (actor, error) {
-	s := &subscriber{Worker: w, service: service, first: w.At(load.WarmUp)}
+func newSubscriber(w *worker.Worker, service model.Service) (actor, error) {
+	s := &subscriber{Worker: w, service: service, first: w.At(w.Load.WarmUp)}
 	if w.UsesGRPC() || w.Driven != nil {
 		return s, w.Connect(service.Namespace, nil)
 	}
-	phase := pollingPhase(w, load)
+	phase := pollingPhase(w)
 	s.first = s.first.Add(time.Duration(phase * float64(time.Second)))
 	return s, w.PollFromStart(phase)
 }

@@ -17,19 +17,16 @@ import (
 // a node that recovers has the most changes to push.
 type watcher struct {
 	*worker.Worker
-	load     model.Load
+	// from is when it first subscribes.
+	from     time.Duration
 	services []sharedService
 }
 
-// joinWatchers adds the watchers of some services, if the load has any.
-func (r *roster) joinWatchers(ephemeral, persistent []model.Service) {
-	if r.Load.Variety.Watchers {
-		r.joinWatchersOf(ephemeral, persistent, "watcher-")
+// joinWatchers adds a watcher for each namespace and node, if the load has any. Its name is a number after the prefix.
+func (r *roster) joinWatchers(ephemeral, persistent []model.Service, prefix string) {
+	if !r.Load.Variety.Watchers {
+		return
 	}
-}
-
-// joinWatchersOf adds a watcher for each namespace and node. Its name is a number after the prefix.
-func (r *roster) joinWatchersOf(ephemeral, persistent []model.Service, prefix string) {
 	byNamespace := map[string][]sharedService{}
 	for i, service := range slices.Concat(ephemeral, persistent) {
 		watched := sharedService{Service: service, ephemeral: i < len(ephemeral)}
@@ -38,14 +35,14 @@ func (r *roster) joinWatchersOf(ephemeral, persistent []model.Service, prefix st
 	for i, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		for node := range r.Cluster.Nodes {
 			r.join(fmt.Sprint(prefix, i*len(r.Cluster.Nodes)+node+1), node, func(w *worker.Worker) (actor, error) {
-				return &watcher{w, r.Load, byNamespace[namespace]}, nil
+				return &watcher{w, r.Load.WarmUp, byNamespace[namespace]}, nil
 			})
 		}
 	}
 }
 
 func (w *watcher) work(ctx context.Context) {
-	for w.Until(ctx, w.At(w.load.WarmUp)) {
+	for w.Until(ctx, w.At(w.from)) {
 		if err := w.session(ctx); err != nil {
 			w.History.Abort(err)
 			return

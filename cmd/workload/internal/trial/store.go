@@ -20,11 +20,11 @@ func (t *trial) store(ctx context.Context, watches bool) error {
 	if err != nil {
 		return err
 	}
-	client, err := connect(store.Writer+"1", t.Cluster.Hosts()[:1], t.load)
+	client, err := connect(store.Writer+"1", t.Cluster.Hosts()[:1], t.Load)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, t.patience+t.load.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, t.patience+t.Load.Timeout)
 	defer cancel()
 	t.step.Store("Prepare of the store")
 	if err := client.Prepare(ctx, name); err != nil {

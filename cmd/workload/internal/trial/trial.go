@@ -35,7 +35,6 @@ type CheckOptions struct {
 // the first node only, so that a bug of the cluster does not keep the scenarios from showing that bug.
 type trial struct {
 	*worker.Worker
-	load     model.Load
 	patience time.Duration
 	// step describes what it is doing.
 	step atomic.Value
@@ -46,12 +45,12 @@ const trialPause = 200 * time.Millisecond
 
 // Run makes each call of a client once, and returns the first problem. It waits for patience for the effect of a write.
 func Run(ctx context.Context, config worker.Config, patience time.Duration) error {
-	t := &trial{load: config.Load, patience: patience}
+	t := &trial{patience: patience}
 	t.step.Store("Connect")
 	result := make(chan error, 1)
 	go func() {
 		var err error
-		if t.Worker, err = config.NewWorker(history.Discard(), time.Now(), "e1", t.load.Timeout); err == nil {
+		if t.Worker, err = config.NewWorker(history.Discard(), time.Now(), "e1", config.Load.Timeout); err == nil {
 			err = t.run(ctx, config.Services().Named)
 		}
 		result <- err
@@ -64,7 +63,7 @@ func Run(ctx context.Context, config worker.Config, patience time.Duration) erro
 				return fmt.Errorf("%s: %w", t.step.Load(), err)
 			}
 			return nil
-		case <-time.After(t.load.WarmUp + patience + 2*t.load.Timeout):
+		case <-time.After(config.Load.WarmUp + patience + 2*config.Load.Timeout):
 			if t.step.Load() == step {
 				return fmt.Errorf("%s does not return; a call must end with its context, and Connect must not wait",
 					step)
@@ -74,7 +73,7 @@ func Run(ctx context.Context, config worker.Config, patience time.Duration) erro
 }
 
 func (t *trial) run(ctx context.Context, named func(string) model.Service) error {
-	if !t.Until(ctx, t.At(t.load.WarmUp)) {
+	if !t.Until(ctx, t.At(t.Load.WarmUp)) {
 		return ctx.Err()
 	}
 	for node, name := range t.Nodes {
@@ -85,13 +84,13 @@ func (t *trial) run(ctx context.Context, named func(string) model.Service) error
 		}
 	}
 	err := t.lifeCycle(ctx, named("ephemeral-1"), true)
-	if err == nil && t.load.PersistentClients > 0 {
+	if err == nil && t.Load.PersistentClients > 0 {
 		err = t.lifeCycle(ctx, named("persistent-1"), false)
 	}
 	if err != nil || t.Cluster.Driver == nil {
 		return err
 	}
-	isConfined := t.load.Namespace != "" // a store's keys belong to no namespace
+	isConfined := t.Load.Namespace != "" // a store's keys belong to no namespace
 	if features := t.Cluster.Driver.Facts().Store; features != nil && !isConfined {
 		return t.store(ctx, features.Watches)
 	}
@@ -124,7 +123,7 @@ func (t *trial) lifeCycle(ctx context.Context, service model.Service, ephemeral 
 	shows := func(source func() ([]model.Instance, error), expected *model.Instance) func() error {
 		return func() error { return t.await(ctx, source, expected) }
 	}
-	watches := ephemeral && t.load.Subscribers > 0 && t.Driven != nil
+	watches := ephemeral && t.Load.Subscribers > 0 && t.Driven != nil
 	var pushed func() ([]model.Instance, error)
 	if watches {
 		pushed = t.watch(ctx, service)

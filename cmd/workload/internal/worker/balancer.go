@@ -24,7 +24,7 @@ type balancer struct {
 // Balance puts the client behind a load balancer. A client with a connection or a session needs none: with or without
 // one, it stays with its node while that node answers.
 func (w *Worker) Balance() {
-	if w.load.Protocol != model.GRPC && w.Driven == nil {
+	if w.Load.Protocol != model.GRPC && w.Driven == nil {
 		w.balancer = &balancer{draw.Stream(w.seed, w.Name+" balancer"), w.unavailable, make([]time.Time, len(w.Nodes))}
 	}
 }

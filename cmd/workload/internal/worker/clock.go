@@ -42,7 +42,7 @@ func Active(load model.Load, at time.Duration) (time.Duration, bool) {
 // IsWorking reports whether the clients have not stopped, and are not in their quiet phase.
 func (w *Worker) IsWorking() bool {
 	now := w.Elapsed()
-	at, working := Active(w.load, now)
+	at, working := Active(w.Load, now)
 	return working && at == now && !w.MustStop()
 }
 
@@ -50,7 +50,7 @@ func (w *Worker) IsWorking() bool {
 // out the quiet phase.
 func (w *Worker) Every(ctx context.Context, mean time.Duration, act func()) {
 	for {
-		at, working := Active(w.load, max(w.Elapsed(), w.load.WarmUp)+w.Jitter(mean))
+		at, working := Active(w.Load, max(w.Elapsed(), w.Load.WarmUp)+w.Jitter(mean))
 		if !working || !w.Until(ctx, w.At(at)) || w.MustStop() {
 			return
 		}

@@ -30,7 +30,7 @@ func IsCrowd(load model.Load) bool {
 }
 
 // UsesGRPC reports whether the load lets this client use gRPC.
-func (w *Worker) UsesGRPC() bool { return w.load.ProtocolOf(w.Name) == model.GRPC }
+func (w *Worker) UsesGRPC() bool { return w.Load.ProtocolOf(w.Name) == model.GRPC }
 
 // Connect gives the worker its own gRPC connection to a namespace, if it uses gRPC. onRedo may be nil.
 func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(client.Answer)) error {
@@ -41,27 +41,27 @@ func (w *Worker) Connect(namespace string, onRedo func(connected.Redo) func(clie
 		Namespace: namespace, First: w.Preferred, Delay: w.connectDelay(), Drained: w.isDrained,
 		Absent: func(node int) bool { return w.neverMoves || w.Cluster.Spares.Absent(node) },
 		OnRedo: onRedo, OnRefusal: w.unconnected, OnForbidden: w.Forbidden,
-		DropOlderPushes: w.load.Variety.DropOlderPushes,
+		DropOlderPushes: w.Load.Variety.DropOlderPushes,
 	})
 }
 
 // connectDelay returns how long the client waits before it opens a gRPC connection. Earlier, its node may not have
 // started, and it would move to another.
 func (w *Worker) connectDelay() time.Duration {
-	if slices.ContainsFunc(w.load.Scripted, func(script model.Scripted) bool { return script.Name == w.Name }) {
+	if slices.ContainsFunc(w.Load.Scripted, func(script model.Scripted) bool { return script.Name == w.Name }) {
 		return 0 // it connects for its first step
 	}
-	ahead := min(connectWithin, w.load.WarmUp)
+	ahead := min(connectWithin, w.Load.WarmUp)
 	// A connection's retries keep the phase of its start.
-	if IsCrowd(w.load) || w.load.HeartbeatPhase > 0 || w.load.RandomPhases {
+	if IsCrowd(w.Load) || w.Load.HeartbeatPhase > 0 || w.Load.RandomPhases {
 		ahead = time.Duration(draw.Stream(w.seed, "start of "+w.Name).Float64() * float64(ahead))
 	}
-	return max(0, time.Until(w.At(w.load.WarmUp-ahead)))
+	return max(0, time.Until(w.At(w.Load.WarmUp-ahead)))
 }
 
 // unconnected records that a connection has failed. It ignores the warm-up, when nodes may not be up yet.
 func (w *Worker) unconnected(node int, err error) {
-	if !time.Now().Before(w.At(w.load.WarmUp)) {
+	if !time.Now().Before(w.At(w.Load.WarmUp)) {
 		w.Unserved(w.Nodes[node], model.Service{}, err)
 	}
 }

@@ -30,8 +30,8 @@ func drawNode(random *rand.Rand, n int, excluded func(node int) bool) int {
 
 // MayRoam draws whether the client changes its node without a failure; see model.Load.RandomNodes.
 func (w *Worker) MayRoam() {
-	isDrawn := w.load.Variety.Roaming && draw.Stream(w.seed, "roaming of "+w.Name).IntN(2) == 0
-	w.roams = (w.load.RandomNodes || isDrawn) && !w.UsesGRPC()
+	isDrawn := w.Load.Variety.Roaming && draw.Stream(w.seed, "roaming of "+w.Name).IntN(2) == 0
+	w.roams = (w.Load.RandomNodes || isDrawn) && !w.UsesGRPC()
 }
 
 // Drained says of each node whether an operator has taken it out of the load balancer. A drained node gets no new
