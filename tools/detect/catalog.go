@@ -22,7 +22,7 @@ func (d *detector) catalog(ctx context.Context, changes []change) error {
 	for _, c := range changes {
 		var failure catalogFailure
 		err := c.while(func() (err error) {
-			failure, err = catalogTrial{d, c}.firstFailure(ctx)
+			failure, err = d.firstFailure(ctx, c)
 			return err
 		})
 		if err != nil {
@@ -42,12 +42,6 @@ func (d *detector) catalog(ctx context.Context, changes []change) error {
 	return nil
 }
 
-// catalogTrial runs the catalog with one bug.
-type catalogTrial struct {
-	*detector
-	bug change
-}
-
 // catalogFailure is the first run that a bug makes fail. It has no scenario if there is none.
 type catalogFailure struct {
 	scenario, properties string
@@ -56,15 +50,15 @@ type catalogFailure struct {
 }
 
 // firstFailure runs the catalog as a user would, and interrupts it at the first failure that counts.
-func (t catalogTrial) firstFailure(ctx context.Context) (failure catalogFailure, _ error) {
-	log.Printf("running the catalog with %s", t.bug.name)
-	if err := os.RemoveAll(t.folder(t.bug)); err != nil {
+func (d *detector) firstFailure(ctx context.Context, bug change) (failure catalogFailure, _ error) {
+	log.Printf("running the catalog with %s", bug.name)
+	if err := os.RemoveAll(d.folder(bug)); err != nil {
 		return failure, err
 	}
-	if _, err := t.begin(ctx, t.bug, t.bug.changed, filepath.Join(t.folder(t.bug), "build")); err != nil {
+	if _, err := d.begin(ctx, bug, bug.changed, filepath.Join(d.folder(bug), "build")); err != nil {
 		return failure, err
 	}
-	out := filepath.Join(t.folder(t.bug), "with")
+	out := filepath.Join(d.folder(bug), "with")
 	// Failed assertions do not count, but they stop a family and the catalog. The second command continues after them.
 	for _, flag := range []string{"--all=false", "--all"} {
 		began := time.Now()
@@ -72,10 +66,10 @@ func (t catalogTrial) firstFailure(ctx context.Context) (failure catalogFailure,
 		seen := map[run.Folder]bool{}
 		isEnough := func() bool {
 			broken = refutingRun(out, seen)
-			return broken != nil || failure.cpu+time.Since(began)*time.Duration(t.jobs) >= t.limit
+			return broken != nil || failure.cpu+time.Since(began)*time.Duration(d.jobs) >= d.limit
 		}
-		ended, err := t.run(ctx, t.bug, t.bug.changed, invocation{isEnough: isEnough},
-			append(t.simulation(out), fmt.Sprint("--seed=", t.seed), flag)...)
+		ended, err := d.run(ctx, bug, bug.changed, invocation{isEnough: isEnough},
+			append(d.simulation(out), fmt.Sprint("--seed=", d.seed), flag)...)
 		if err != nil {
 			return failure, err
 		}
@@ -83,7 +77,7 @@ func (t catalogTrial) firstFailure(ctx context.Context) (failure catalogFailure,
 		failure.cpu += cpuTime(ended)
 		if broken != nil {
 			failure.scenario = broken.Run.Scenario
-			failure.properties, err = t.confirm(ctx, *broken)
+			failure.properties, err = d.confirmEntry(ctx, bug, *broken)
 			return failure, err
 		}
 		if isOver || ended.ExitCode() != exit.Unexpected {
@@ -109,18 +103,18 @@ func refutingRun(out string, seen map[run.Folder]bool) *reports.Result {
 	return nil
 }
 
-// confirm returns the properties that a run has failed. It is an error if its entry also fails without the bug.
-func (t catalogTrial) confirm(ctx context.Context, broken reports.Result) (properties string, _ error) {
+// confirmEntry returns the properties that a run has failed. It is an error if its entry also fails without the bug.
+func (d *detector) confirmEntry(ctx context.Context, bug change, broken reports.Result) (properties string, _ error) {
 	// All bugs share this folder, so muster makes the run only once.
-	out := filepath.Join(t.out, "_without", filepath.Base(string(broken.Folder)))
-	seed := fmt.Sprint("--seed=", t.seed)
-	controls, _, err := t.simulate(ctx, t.bug, t.bug.control, out, 1, seed, broken.Run.Scenario)
+	out := filepath.Join(d.out, "_without", filepath.Base(string(broken.Folder)))
+	seed := fmt.Sprint("--seed=", d.seed)
+	controls, _, err := d.simulate(ctx, bug, bug.control, out, 1, seed, broken.Run.Scenario)
 	if err != nil {
 		return "", err
 	}
 	properties, counts := refutes(broken, controls)
 	if !counts {
-		return "", t.seeOutput(t.bug, properties)
+		return "", d.seeOutput(bug, properties)
 	}
 	return properties, nil
 }

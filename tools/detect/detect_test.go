@@ -43,17 +43,17 @@ func TestTheCatalogIsStoppedAtItsFirstFailure(t *testing.T) {
 	require.NoError(t, err)
 	d := &detector{muster: filepath.Join(t.TempDir(), "muster"), out: t.TempDir(), limit: time.Hour, jobs: 1, seed: 1}
 	require.NoError(t, scenarios.BuildProgram(t.Context(), root, "./cmd/muster", d.muster))
-	trial := catalogTrial{d, node{root, root}.withDefect("distro/skipSync")}
-	failure, err := trial.firstFailure(t.Context())
+	bug := node{root, root}.withDefect("distro/skipSync")
+	failure, err := d.firstFailure(t.Context(), bug)
 	require.NoError(t, err)
 	require.NotEmpty(t, failure.properties)
-	folders, err := run.Find(filepath.Join(d.folder(trial.bug), "with"))
+	folders, err := run.Find(filepath.Join(d.folder(bug), "with"))
 	require.NoError(t, err)
 	require.Less(t, len(folders), len(scenarios.Catalog())/2)
 
 	d.limit = time.Nanosecond
-	trial.bug.changed = trial.bug.control
-	failure, err = trial.firstFailure(t.Context())
+	bug.changed = bug.control
+	failure, err = d.firstFailure(t.Context(), bug)
 	require.NoError(t, err)
 	require.Empty(t, failure.scenario)
 }
