@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -181,9 +182,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	defer end()
 	weight := strconv.FormatFloat(instance.Weight, 'g', -1, 64)
 	about := map[string]string{clusterKey: instance.Cluster, weightKey: weight}
-	for key, value := range instance.Metadata {
-		about[key] = value
-	}
+	maps.Copy(about, instance.Metadata)
 	if !instance.Ephemeral {
 		_, err := c.nodes[node].Catalog().Register(&api.CatalogRegistration{
 			Node: externalNode(service, instance), Address: instance.IP,

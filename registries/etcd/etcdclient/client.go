@@ -275,7 +275,9 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	instances, revision, err := c.first(ctx, at, service)
+	asked, answered := context.WithTimeout(ctx, c.options.Timeout)
+	instances, revision, err := list(asked, at, service, model.ReadLocal)
+	answered()
 	if err != nil {
 		return err
 	}
@@ -303,14 +305,6 @@ func (c *client) Watch(ctx context.Context, node int, service model.Service, lea
 		learned(registries.Sorted(known))
 	}
 	return context.Cause(ctx)
-}
-
-// first returns the initial list of a watch.
-func (c *client) first(ctx context.Context, at *clientv3.Client,
-	service model.Service) ([]model.Instance, int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
-	defer cancel()
-	return list(ctx, at, service, model.ReadLocal)
 }
 
 func (c *client) Suspend() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -89,10 +90,5 @@ func (l *login) authorize(ctx context.Context, to *grpc.ClientConn) (context.Con
 
 // isAny reports whether an error of gRPC or of the library is one of etcd's errors.
 func isAny(err error, targets ...error) bool {
-	for _, target := range targets {
-		if errors.Is(rpctypes.Error(err), target) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(targets, func(target error) bool { return errors.Is(rpctypes.Error(err), target) })
 }

@@ -133,7 +133,7 @@ func (c storeClient) Inspect(ctx context.Context, name string) (kv.Data, error) 
 	if err != nil {
 		return kv.Data{}, err
 	}
-	answer := answerOf(found)
+	answer := answerOf(found.Header.Revision, found.Kvs)
 	for i, e := range found.Kvs {
 		answer.Entries[i].CreateRevision = uint64(e.CreateRevision)
 	}
@@ -145,12 +145,12 @@ func (c storeClient) read(ctx context.Context, key string, options ...clientv3.O
 	if err != nil {
 		return kv.Data{}, err
 	}
-	return answerOf(found), nil
+	return answerOf(found.Header.Revision, found.Kvs), nil
 }
 
-func answerOf(found *clientv3.GetResponse) kv.Data {
-	answer := kv.Data{Revision: uint64(found.Header.Revision), Entries: []kv.Entry{}}
-	for _, e := range found.Kvs {
+func answerOf(revision int64, pairs []*mvccpb.KeyValue) kv.Data {
+	answer := kv.Data{Revision: uint64(revision), Entries: []kv.Entry{}}
+	for _, e := range pairs {
 		answer.Entries = append(answer.Entries, entry(e))
 	}
 	return answer
@@ -172,11 +172,7 @@ func (c storeClient) transact(ctx context.Context, asked kv.Data) (kv.Data, erro
 	if err != nil {
 		return kv.Data{}, err
 	}
-	answer := kv.Data{Revision: uint64(done.Header.Revision), Entries: []kv.Entry{}}
-	for _, e := range done.Responses[0].GetResponseRange().GetKvs() {
-		answer.Entries = append(answer.Entries, entry(e))
-	}
-	return answer, nil
+	return answerOf(done.Header.Revision, done.Responses[0].GetResponseRange().GetKvs()), nil
 }
 
 // grant takes a lease and writes its keys in one transaction.

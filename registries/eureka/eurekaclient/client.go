@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -101,9 +102,7 @@ func resource(service model.Service, of model.Instance) string {
 
 func (c *client) Register(ctx context.Context, node int, service model.Service, of model.Instance) error {
 	metadata := map[string]string{clusterKey: of.Cluster, weightKey: strconv.FormatFloat(of.Weight, 'g', -1, 64)}
-	for key, value := range of.Metadata {
-		metadata[key] = value
-	}
+	maps.Copy(metadata, of.Metadata)
 	seconds := int(c.options.Lease / time.Second)
 	body, err := json.Marshal(map[string]instance{"instance": {
 		ID: of.Address(), Host: of.IP, App: application(service), IP: of.IP, Port: endpoint{of.Port, "true"},

@@ -24,9 +24,6 @@ import (
 // Registry is nats-server with its clients.
 type Registry struct{ nats.Registry }
 
-// replicas is the maximum number of servers that hold the bucket.
-const replicas = 3
-
 // client is one process that registers in the bucket and discovers other instances.
 type client struct {
 	options registries.Options
@@ -116,7 +113,7 @@ func (c *client) dial(ctx context.Context, node int) (connection, error) {
 	}
 	if errors.Is(err, jetstream.ErrBucketNotFound) {
 		made.bucket, err = made.js.CreateKeyValue(ctx, jetstream.KeyValueConfig{
-			Bucket: nats.Bucket, Replicas: min(replicas, len(c.options.Nodes)),
+			Bucket: nats.Bucket, Replicas: min(maxReplicas, len(c.options.Nodes)),
 			LimitMarkerTTL: cmp.Or(c.options.MarkerTTL, nats.MarkerTTL),
 		})
 	}

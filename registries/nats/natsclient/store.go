@@ -132,9 +132,6 @@ func (c *storeClient) swap(ctx context.Context, asked kv.Data) (answer kv.Data, 
 	return answer, fmt.Errorf("%w: %w", store.ErrMismatch, err)
 }
 
-// operation is the header that says what a message in a bucket's stream does to its key.
-const operation = "KV-Operation"
-
 // read returns a stream's messages on some subjects, through a new consumer, and the node that served them.
 func (c *storeClient) read(
 	ctx context.Context, stream, subjects string, from jetstream.DeliverPolicy,
@@ -167,7 +164,7 @@ func (c *storeClient) read(
 			if metadata, err := message.Metadata(); err == nil {
 				entry.Revision = metadata.Sequence.Stream
 			}
-			if message.Headers().Get(operation) == "" {
+			if message.Headers().Get(operationHeader) == "" {
 				answer.Entries = append(answer.Entries, entry)
 			}
 		}

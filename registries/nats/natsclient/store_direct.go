@@ -44,7 +44,7 @@ func (c *storeClient) readDirectly(ctx context.Context, stream, subjects string)
 			return answer, nil
 		case status != "":
 			return answer, fmt.Errorf("direct get: %s %s", status, header.Get("Description"))
-		case header.Get(operation) != "":
+		case header.Get(operationHeader) != "":
 			continue
 		}
 		entry := kv.Entry{Key: header.Get(jetstream.SubjectHeader), Value: string(message.Data)}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/go-zookeeper/zk"
@@ -60,6 +61,15 @@ func (c *client) session(node int) (*session, error) {
 	return c.own, nil
 }
 
+// do runs a call in the client's session at a node, as session.do does.
+func (c *client) do(ctx context.Context, node int, call func(*session) error) error {
+	s, err := c.session(node)
+	if err != nil {
+		return err
+	}
+	return s.do(ctx, func() error { return call(s) })
+}
+
 // payload is the content of an instance's znode, in Curator's format. Fields that Curator lacks are in Payload.
 type payload struct {
 	Name    string `json:"name"`
@@ -89,10 +99,6 @@ func pathOf(service model.Service, instance model.Instance) string {
 }
 
 func (c *client) Register(ctx context.Context, node int, service model.Service, instance model.Instance) error {
-	s, err := c.session(node)
-	if err != nil {
-		return err
-	}
 	kind, flags := static, int32(flagPersistent)
 	if instance.Ephemeral {
 		kind, flags = dynamic, zk.FlagEphemeral
@@ -104,7 +110,7 @@ func (c *client) Register(ctx context.Context, node int, service model.Service, 
 	if err != nil {
 		return fmt.Errorf("%w: %w", registries.ErrNotDone, err)
 	}
-	return s.do(ctx, func() error { return s.put(pathOf(service, instance), data, flags) })
+	return c.do(ctx, node, func(s *session) error { return s.put(pathOf(service, instance), data, flags) })
 }
 
 // put creates or updates a znode. It replaces one of an earlier session, which would vanish with that session. Only
@@ -141,32 +147,20 @@ func (s *session) put(at string, data []byte, flags int32) error {
 
 // makeFolder creates a znode and its ancestors.
 func (s *session) makeFolder(folder string) error {
-	for i := range folder {
-		if i == 0 || folder[i] != '/' {
-			continue
-		}
-		if err := s.makeNode(folder[:i]); err != nil {
+	at := ""
+	for name := range strings.SplitSeq(strings.TrimPrefix(folder, "/"), "/") {
+		at += "/" + name
+		_, err := s.Create(at, nil, flagPersistent, zk.WorldACL(zk.PermAll))
+		if err != nil && !errors.Is(err, zk.ErrNodeExists) {
 			return err
 		}
 	}
-	return s.makeNode(folder)
-}
-
-func (s *session) makeNode(at string) error {
-	_, err := s.Create(at, nil, flagPersistent, zk.WorldACL(zk.PermAll))
-	if errors.Is(err, zk.ErrNodeExists) {
-		return nil
-	}
-	return err
+	return nil
 }
 
 // Renew checks that the znode still belongs to the client's session, which the library keeps alive.
 func (c *client) Renew(ctx context.Context, node int, service model.Service, instance model.Instance) error {
-	s, err := c.session(node)
-	if err != nil {
-		return err
-	}
-	return s.do(ctx, func() error {
+	return c.do(ctx, node, func(s *session) error {
 		there, stat, err := s.Exists(pathOf(service, instance))
 		if err == nil && (!there || stat.EphemeralOwner != s.SessionID()) {
 			return registries.ErrNotRegistered
@@ -176,11 +170,7 @@ func (c *client) Renew(ctx context.Context, node int, service model.Service, ins
 }
 
 func (c *client) Deregister(ctx context.Context, node int, service model.Service, instance model.Instance) error {
-	s, err := c.session(node)
-	if err != nil {
-		return err
-	}
-	return s.do(ctx, func() error {
+	return c.do(ctx, node, func(s *session) error {
 		if err := s.Delete(pathOf(service, instance), -1); !errors.Is(err, zk.ErrNoNode) {
 			return err
 		}
@@ -190,11 +180,7 @@ func (c *client) Deregister(ctx context.Context, node int, service model.Service
 
 // RemoveNamespace removes a namespace's znodes. The parents of instances never expire.
 func (c *client) RemoveNamespace(ctx context.Context, node int, namespace string) error {
-	s, err := c.session(node)
-	if err != nil {
-		return err
-	}
-	return s.do(ctx, func() error { return s.removeTree(path.Join(base, namespace)) })
+	return c.do(ctx, node, func(s *session) error { return s.removeTree(path.Join(base, namespace)) })
 }
 
 // removeTree deletes a znode and all below it.
@@ -217,12 +203,8 @@ func (s *session) removeTree(at string) error {
 // List reads the node's local state. Even sync would not make it linearizable, since the leader may be deposed.
 func (c *client) List(ctx context.Context, node int, service model.Service,
 	_ model.ReadMode) ([]model.Instance, error) {
-	s, err := c.session(node)
-	if err != nil {
-		return nil, err
-	}
 	var instances []model.Instance
-	err = s.do(ctx, func() (err error) {
+	err := c.do(ctx, node, func(s *session) (err error) {
 		instances, err = s.list(folderOf(service), false)
 		return err
 	})

@@ -15,12 +15,8 @@ import (
 // Entries is an entries.Reader for a node. The entries of a service are the znodes without children that have its name
 // in their path, with their data. That finds the layouts of Curator, Spring Cloud and Dubbo.
 func (c *client) Entries(ctx context.Context, node int, service string) ([]string, error) {
-	s, err := c.session(node)
-	if err != nil {
-		return nil, err
-	}
 	var found []string
-	err = s.do(ctx, func() (err error) {
+	err := c.do(ctx, node, func(s *session) (err error) {
 		found, err = s.entriesBelow("/", service)
 		return err
 	})

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/charmap"
@@ -65,10 +66,8 @@ func (c *loginConn) Read(into []byte) (int, error) {
 func (c *loginConn) logIn() error {
 	name, password := c.access.Username, c.access.Password
 	if !c.access.SASL {
-		_, err := c.call(xidAuth, opAuth,
-			bytes.Join(
-				[][]byte{make([]byte, 4), withLength([]byte("digest")), withLength([]byte(name + ":" + password))},
-				nil))
+		request := slices.Concat(make([]byte, 4), withLength([]byte("digest")), withLength([]byte(name+":"+password)))
+		_, err := c.call(xidAuth, opAuth, request)
 		return err
 	}
 	challenge, err := c.call(xidSASL, opSASL, withLength(nil))
