@@ -50,7 +50,8 @@ func TestProbed(t *testing.T) {
 	}
 	killed := func() *sketch {
 		s := persistentSketch().serves(a, model.ServerListens, 1).registers("v1", a, 1, 2).
-			serves(b, model.ServerListens, 23).registers("v2", b, 23, 24).stopsClients(run.KindKill, "clients-1", 20, 22)
+			serves(b, model.ServerListens, 23).registers("v2", b, 23, 24).
+			stopsClients(run.KindKill, "clients-1", 20, 22)
 		s.in.Run.Clients["clients-1"] = []string{"v"}
 		return s
 	}

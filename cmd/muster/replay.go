@@ -88,7 +88,8 @@ the run could not be repeated.`,
 			report, err := replay.Comparison{
 				Original: folder, Keep: run.Folder(keep), Stdout: command.OutOrStdout(), Stderr: command.ErrOrStderr(),
 				Prints: sim.Prints{
-					Lines: prints, Machines: selection.Machines, From: selection.From.Duration, To: selection.To.Duration,
+					Lines: prints, Machines: selection.Machines,
+					From: selection.From.Duration, To: selection.To.Duration,
 				},
 			}.Run(command.Context())
 			if err == nil {

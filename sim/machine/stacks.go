@@ -66,6 +66,9 @@ func exportStackCalls(e exporter) {
 	})
 	e.export("goroutine", "IiiIii", "", func(p *Process, a arguments) uint64 {
 		stack := p.takeStack()
+		if len(stack) == 0 { // only a program that calls this itself passes no creator
+			return 0
+		}
 		last := len(stack) - 1
 		p.inspection.found = append(p.inspection.found, Goroutine{
 			Number: int64(a[0]), State: string(p.bytes(a[1], a[2])), Waited: time.Duration(a[3]),
@@ -84,7 +87,9 @@ func exportStackCalls(e exporter) {
 		return 0
 	})
 	e.export("print", "iiii", "", func(p *Process, a arguments) uint64 {
-		p.kernel.PrintValues(string(p.bytes(a[0], a[1])), string(p.bytes(a[2], a[3])))
+		if p.kernel.PrintValues != nil {
+			p.kernel.PrintValues(string(p.bytes(a[0], a[1])), string(p.bytes(a[2], a[3])))
+		}
 		return 0
 	})
 }

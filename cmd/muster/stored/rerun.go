@@ -130,7 +130,7 @@ func (s *site) commandFor(r *http.Request, folder string) (arguments []string, f
 		return []string{"fork", folder, "--at", at, "--seed", fmt.Sprint(seed), "--out", filepath.Join(s.forks, out)},
 			string(runs.Folder(out, seed, filepath.Base(absolute))), err
 	default:
-		return nil, "", fmt.Errorf("unknown action %q; choose fork, trace, world, messages, stacks, request or instance",
-			action)
+		return nil, "", fmt.Errorf(
+			"unknown action %q; choose fork, trace, world, messages, stacks, request or instance", action)
 	}
 }

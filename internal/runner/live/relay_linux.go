@@ -1,12 +1,11 @@
 package live
 
 import (
+	"container/heap"
 	"encoding/binary"
 	"fmt"
 	"net"
 	"os"
-	"slices"
-	"sort"
 	"sync"
 	"time"
 
@@ -25,8 +24,7 @@ type relay struct {
 	places map[address]net.HardwareAddr
 	links  map[[2]address]*shapedLink
 	counts traffic
-	// held is in the order of delivery.
-	held []held
+	held   frames
 	// timer fires when the first held frame is due.
 	timer *time.Timer
 }
@@ -142,8 +140,7 @@ func (r *relay) take(frame []byte, now time.Time) {
 			continue
 		}
 		r.counts.sent++
-		firstLater := sort.Search(len(r.held), func(i int) bool { return r.held[i].due.After(at) })
-		r.held = slices.Insert(r.held, firstLater, held{at, frame})
+		heap.Push(&r.held, held{at, r.counts.sent, frame})
 	}
 	if len(r.held) > 0 {
 		r.timer.Reset(time.Until(r.held[0].due))
@@ -159,8 +156,7 @@ func (r *relay) release() {
 			r.timer.Reset(wait)
 			return
 		}
-		_, _ = r.socket.Write(r.held[0].frame) // a full queue drops the frame, as on any network
-		r.held = r.held[1:]
+		_, _ = r.socket.Write(heap.Pop(&r.held).(held).frame) // a full queue drops the frame, as on any network
 	}
 }
 
@@ -179,6 +175,23 @@ func (r *relay) close() error {
 
 // held is a frame that waits for delivery.
 type held struct {
-	due   time.Time
-	frame []byte
+	due time.Time
+	// number orders frames that are due at the same time.
+	number uint64
+	frame  []byte
+}
+
+// frames is a min-heap by due time.
+type frames []held
+
+func (f frames) Len() int { return len(f) }
+func (f frames) Less(i, j int) bool {
+	return f[i].due.Before(f[j].due) || f[i].due.Equal(f[j].due) && f[i].number < f[j].number
+}
+func (f frames) Swap(i, j int) { f[i], f[j] = f[j], f[i] }
+func (f *frames) Push(one any) { *f = append(*f, one.(held)) }
+func (f *frames) Pop() any {
+	last := (*f)[len(*f)-1]
+	*f = (*f)[:len(*f)-1]
+	return last
 }

@@ -108,7 +108,7 @@ func TestRelay(t *testing.T) {
 
 	require.NoError(t, n.cut(t.Context(), []execution.Link{link}))
 	require.NoError(t, n.shape(t.Context(), nil))
-	require.Equal(t, sinkAddress, n.arp[link], "it is cut, whatever else it was")
+	require.Equal(t, sinkAddress.String(), n.arp[link], "it is cut, whatever else it was")
 	require.NoError(t, n.cut(t.Context(), nil))
 	echo(8)
 	after := n.traffic()

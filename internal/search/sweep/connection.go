@@ -16,8 +16,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
-
-	"muster/model/sleep"
 )
 
 // Queue is a connection to a NATS server.
@@ -200,7 +198,10 @@ func (q *Queue) retry(ctx context.Context, giveUpAfter time.Duration, do func(co
 		case time.Since(began) > giveUpAfter:
 			return fmt.Errorf("queue %s was unavailable for %v: %w", q.address, giveUpAfter, err)
 		}
-		sleep.For(ctx, pause)
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+		}
 	}
 }
 

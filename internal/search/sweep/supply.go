@@ -5,10 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
-
-	"muster/model/sleep"
 )
 
 // A piece holds 1/shares of the remaining seeds, at most maxSeeds. Pieces thus shrink towards the end, and workers
@@ -45,9 +42,11 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 			p := piece{Build: plan.Build, Tasks: group}
 			for i := range count {
 				seed := plan.First + uint64(at+i)
-				isMissing := func(task Task) bool { return !done.has(Job{task, seed}) }
-				if slices.ContainsFunc(group, isMissing) {
-					p.Seeds = append(p.Seeds, seed)
+				for _, task := range group {
+					if !done.has(Job{task, seed}) {
+						p.Seeds = append(p.Seeds, seed)
+						break
+					}
 				}
 			}
 			if len(p.Seeds) == 0 {
@@ -75,7 +74,9 @@ func (q *Queue) handOut(ctx context.Context, plan Plan, done *jobSet) error {
 // await polls the counts of waiting and taken pieces, starting after pause, until ready returns true.
 func (q *Queue) await(ctx context.Context, pause time.Duration, ready func(waiting, taken int) bool) (err error) {
 	for is := false; !is && err == nil; pause = longestPause {
-		if !sleep.For(ctx, pause) {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 		err = q.retry(ctx, retryTimeout, func(ctx context.Context) error {

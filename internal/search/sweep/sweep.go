@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -67,11 +66,16 @@ func (q *Queue) Sweep(ctx context.Context, plan Plan, report func(Result) bool) 
 			return err
 		}
 	}
-	var supplying sync.WaitGroup
-	defer supplying.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	supplying.Go(func() { stop(q.supply(ctx, plan, &c.reported)) })
+	handedOut := make(chan struct{})
+	go func() {
+		defer close(handedOut)
+		stop(q.supply(ctx, plan, &c.reported))
+	}()
+	defer func() {
+		stop(nil)
+		<-handedOut
+	}()
 	for c.left > 0 {
 		if err := c.next(ctx); err != nil {
 			return err

@@ -10,8 +10,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"golang.org/x/sync/errgroup"
-
-	"muster/model/sleep"
 )
 
 // Worker configures Queue.Work.
@@ -225,11 +223,16 @@ func (q *Queue) missing(ctx context.Context, w Worker, results jetstream.Stream,
 
 // heartbeat reports to the queue that a piece is in progress, until stop is called.
 func heartbeat(message jetstream.Msg) (stop func()) {
-	ctx, stop := context.WithCancel(context.Background())
+	over := make(chan struct{})
 	go func() {
-		for sleep.For(ctx, 5*time.Second) {
-			message.InProgress()
+		for {
+			select {
+			case <-time.After(5 * time.Second):
+				message.InProgress()
+			case <-over:
+				return
+			}
 		}
 	}()
-	return stop
+	return func() { close(over) }
 }
