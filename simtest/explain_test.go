@@ -50,7 +50,7 @@ func TestExplain(t *testing.T) {
 	e, err := explanation.Read(folder, r)
 	require.NoError(t, err)
 
-	require.Regexp(t, `Faults +The original run passes without kill n1`, string(output))
+	require.Regexp(t, `Faults +The original run does not fail without kill n1`, string(output))
 	require.Len(t, e.Faults, 1)
 	require.True(t, e.Faults[0].Needed())
 	require.InDelta(t, e.Faults[0].At, e.Moment.Certain, float64(50*time.Millisecond))

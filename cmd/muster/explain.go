@@ -18,10 +18,11 @@ import (
 const explainHelp = `Takes a simulated run that violated a property, and looks for the cause with the same build. It
 makes the cheapest experiment first, and prints each result as soon as it is known.
 
-It first repeats the run without each of its faults, whatever the budget is. If there are more than four, it removes
-them together. Then it shrinks the case, unless muster shrink has left RUN_FOLDER-shrunk. It calls a remaining fault
-needed only if the failure goes away without it with several seeds. Finally it says how many clean seeds would confirm a
-fix, and finds the moment from which the failure is certain.
+It first repeats the run without each of its faults, whatever the budget is. That takes at most four runs: with more
+faults, it removes those of nodes and links together, and then the first three of the clients. Then it shrinks the case,
+unless muster shrink has left RUN_FOLDER-shrunk. It calls a remaining fault needed only if the failure goes away without
+it with several seeds. Finally it says how many clean seeds would confirm a fix, and finds the moment from which the
+failure is certain.
 
 With --as-nacos, and for a missed objective, it also repeats the run without the imitated behaviours, and for an
 objective without the settings. It names those that the failure needs, the settings of Nacos that govern them, and the

@@ -23,7 +23,10 @@ func (e Explanation) OriginalSentences() (sentences []string) {
 	for _, result := range []struct {
 		without Share
 		text    string
-	}{{Share{0, 1}, "passes"}, {Share{1, 1}, "still fails"}, {Share{}, "fails in another way or cannot be judged"}} {
+	}{
+		{Share{0, 1}, "does not fail"}, {Share{1, 1}, "still fails"},
+		{Share{}, "fails in another way or cannot be judged"},
+	} {
 		if faults := textsOf(e.Original, func(f Fault) bool { return f.Without == result.without }); len(faults) > 0 {
 			sentences = append(sentences,
 				fmt.Sprintf("The original run %s without %s.", result.text, strings.Join(faults, "; or without ")))
@@ -53,10 +56,12 @@ func (e Explanation) FaultsText() string {
 	isAsBefore := slices.EqualFunc(e.Original, e.Faults, func(a, b Fault) bool {
 		return a.Text == b.Text && a.Without.Of > 0 && a.Without.Count == b.Without.Count
 	})
+	isSettled := len(likely)+len(untested) == 0
+	wereAllTestedBefore := len(e.Original) >= len(e.Faults)
 	switch {
-	case isAsBefore && len(needed) > 0:
+	case isAsBefore && isSettled && len(needed) > 0:
 		return "Runs with other seeds need the same faults."
-	case isAsBefore, len(e.Original) > 0 && len(untested) == len(e.Faults):
+	case isAsBefore && len(needed) == 0, wereAllTestedBefore && len(untested) == len(e.Faults):
 		return ""
 	}
 	var sentences []string

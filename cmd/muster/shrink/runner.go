@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"muster/checker/signature"
@@ -233,7 +234,12 @@ func (r *Runner) Checks(reduced scenarios.Scenario, folder run.Folder) []diagnos
 			Command: func(seeds int) string { return command + " --seeds " + strconv.Itoa(seeds) },
 		}
 	}
-	original := check("the original scenario", r.Original, r.Run.Replay)
+	again := r.Run.Replay
+	if words := strings.Fields(again); len(words) < 2 || words[1] == "explore" || words[1] == "replay" {
+		// These take no seeds of one scenario. Only the run's folder has it.
+		again = run.CommandLine("muster", "fork", string(r.Folder), "--at", "1ms")
+	}
+	original := check("the original scenario", r.Original, again)
 	// A fix moves the lines that a fault names.
 	if slices.ContainsFunc(cases.Of(reduced, 0).Faults(), func(f cases.Fault) bool { return len(f.Sites()) > 0 }) {
 		return []diagnose.Check{original}

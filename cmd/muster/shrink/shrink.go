@@ -160,7 +160,8 @@ func (s *reduction) keep(ctx context.Context, scenario scenarios.Scenario, check
 	}
 	s.progress("the reduced run is in " + string(s.Out))
 	fmt.Fprintf(s.Stderr, "  confirm %s\n", check.Command)
-	fmt.Fprintf(s.Stderr, "  in Go   simtest.Seeds(t, %d) // before simtest.Catalog\n", check.Seeds)
+	fmt.Fprintf(s.Stderr, "  in Go   simtest.Seeds(t, %d) // before a simtest.Catalog that runs %s\n",
+		check.Seeds, check.Case)
 	fmt.Fprintf(s.Stderr, "  report  %s\n  next    %s\n", s.Out.Path(run.ReportFile),
 		brief.Next(s.Out, result.Run, result.Verdicts))
 	return nil

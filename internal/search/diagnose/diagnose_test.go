@@ -120,11 +120,11 @@ func TestTheFaultsAreTestedAndPrintedBeforeShrinking(t *testing.T) {
 	plan := []scenarios.Step{
 		scenarios.At(3*second, scenarios.Isolate("node:1")), scenarios.At(8*second, scenarios.Heal()),
 	}
-	require.Contains(t, begin(plan...), "  Faults   The original run passes without isolate node:1 at 3.0")
+	require.Contains(t, begin(plan...), "  Faults   The original run does not fail without isolate node:1 at 3.0")
 	for range maxFirstControls {
 		plan = append(plan, scenarios.At(9*second, scenarios.Pause("node:2")))
 	}
-	require.Contains(t, begin(plan...), "passes without all its 5 faults of nodes and links.\n")
+	require.Contains(t, begin(plan...), "does not fail without all its 5 faults of nodes and links.\n")
 }
 
 func TestExplain(t *testing.T) {
@@ -184,7 +184,7 @@ func TestWeakEvidence(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 3, r.Runs.Of, "one without each fault, and the reduced run")
 	require.Empty(t, r.Lines)
-	require.Regexp(t, "(?s)passes without isolate.*still fails without pause.*Unknown.*Not found.*The budget ran out",
+	require.Regexp(t, "(?s)does not fail without isolate.*still fails without pause.*Unknown.*Not found.*The budget ran out",
 		printed)
 	require.NotContains(t, printed, "Not tested")
 

@@ -28,7 +28,7 @@ type Control[L cases.Load[L]] struct {
 const maxFirstControls = 4
 
 // testOriginal runs the original case without each of its faults, with its own seed. If there are many, it removes
-// them together, and leaves it to shrinking to tell them apart.
+// those of nodes and links together, and leaves the others to shrinking.
 func (q *Inquiry[L]) testOriginal() {
 	controls, _ := WithoutEachFault(q.Case, q.Reference.Faults)
 	ofLoad := q.subject.Controls(q.Case)

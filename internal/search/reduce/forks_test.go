@@ -6,9 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"muster/internal/runner"
 	"muster/internal/runner/execution"
 	"muster/internal/runner/runnertest"
 	"muster/internal/runner/simulated"
+	"muster/model"
 	"muster/model/run"
 	"muster/scenarios"
 	"muster/sim/trace"
@@ -26,12 +28,16 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 	forks := Forks{Seed: 7, NewStage: func() execution.Stage {
 		return simulated.New(programs, simulated.Options{Trace: trace.None})
 	}}
-	drive := func() run.Run {
+	conclude := func(running *execution.Execution) (run.Run, []model.Record) {
+		result, in := runner.Conclude(t.Context(), running)
+		require.NoError(t, result.Err)
+		require.NotEmpty(t, in.History.Records)
+		return result.Run, in.History.Records
+	}
+	drive := func() (run.Run, []model.Record) {
 		running, err := forks.Begin(t.Context(), s)
 		require.NoError(t, err)
-		made, err := running.Finish(t.Context())
-		require.NoError(t, err)
-		return made
+		return conclude(running)
 	}
 	at, leader := scenarios.At, scenarios.Leader
 	torn := at(3*second, scenarios.TornCrash(leader))
@@ -51,13 +57,13 @@ func TestForkedRunsAreThoseMadeFromTheStart(t *testing.T) {
 		{"another cluster", nil, 6 * second, 1, false},
 	} {
 		s.Plan, s.Lasts, s.Cluster.Nodes = c.plan, c.lasts, c.nodes
-		stage := forks.NewStage()
-		want, err := execution.Drive(t.Context(), stage, runnertest.Resolved(t, s, forks.Seed), execution.NoFolder)
+		resolved := runnertest.Resolved(t, s, forks.Seed)
+		fresh, err := execution.Begin(t.Context(), forks.NewStage(), resolved, execution.NoFolder)
 		require.NoError(t, err, c.name)
-		require.NoError(t, stage.Close())
-		got := drive()
+		want, wantHistory := conclude(fresh)
+		got, gotHistory := drive()
 		require.Equal(t, want.TraceHash, got.TraceHash, c.name)
-		require.Equal(t, want.TraceRecords, got.TraceRecords, c.name)
+		require.Equal(t, wantHistory, gotHistory, c.name)
 		require.Equal(t, c.forked, got.Cost.Shared > 0, c.name)
 	}
 	for range 6 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/checker/history"
@@ -113,11 +114,6 @@ func withFewerNodes(s scenarios.Scenario) []scenarios.Scenario {
 			}
 			return role
 		})
-		for _, step := range fewer.Plan { // a side may name a node only once
-			for i, side := range step.Fault.Sides {
-				step.Fault.Sides[i] = slices.Compact(slices.Sorted(slices.Values(side)))
-			}
-		}
 		fewer.Cluster.Nodes, fewer.Load.Scripted = nodes, slices.Clone(s.Load.Scripted)
 		for i := range fewer.Load.Scripted {
 			script := &fewer.Load.Scripted[i]
@@ -141,7 +137,12 @@ func withRoles(s scenarios.Scenario, other func(scenarios.Role) scenarios.Role) 
 func mapRoles(fault scenarios.Fault, other func(scenarios.Role) scenarios.Role) scenarios.Fault {
 	replace := func(roles []scenarios.Role) (replaced []scenarios.Role) {
 		for _, role := range roles {
-			replaced = append(replaced, other(role))
+			// A list may name a node only once, but it may draw several followers.
+			now := other(role)
+			isNode := strings.HasPrefix(string(now), "node:")
+			if !isNode || !slices.Contains(replaced, now) {
+				replaced = append(replaced, now)
+			}
 		}
 		return replaced
 	}
