@@ -222,7 +222,7 @@ func (v views) checkTimes(name, text string, linked []string) {
 	for _, o := range v.Verdicts {
 		if o.Objective != nil { // compareImpacts checks the figure
 			known = append(known, timesIn(o.Reason)...)
-			for _, e := range o.Before.Events {
+			for _, e := range slices.Concat(o.Before.Events, o.Before.Troubles) {
 				known = append(known, timesIn(e.Text)...)
 			}
 			if m := o.Objective.Measured; m != nil {

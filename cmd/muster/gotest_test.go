@@ -100,10 +100,10 @@ func TestTheRunOfAGoTestCanBeInspected(t *testing.T) {
 		"replay", "--until=0.5s", "--stacks=n1")
 	expect(exit.Failed, `muster: n1 runs no program at 1.5s`, "replay", "--until=1.5s", "--stacks=n1")
 	expect(exit.Failed, `muster: n1 does not listen on TCP port 80`, "replay", "--until=0.5s", "--request=n1:80/")
-	expect(exit.OK, `s +n1 +main.go:14  name="/log"  err != nil=true\n.*the same run, bit for bit`,
-		"replay", "--print=main.go:14: name, err != nil")
+	expect(exit.OK, `s +n1 +files/main.go:14  name="/log"  err != nil=true\n.*the same run, bit for bit`,
+		"replay", "--print=files/main.go:14: name, err != nil")
 	expect(exit.Failed, `muster: the expressions must.*\n  main.go:14: undefined: x\n$`,
-		"replay", "--print=main.go:14: x")
+		"replay", "--print=files/main.go:14: x")
 	expect(exit.Failed, `no program of the run is built from none.go`, "replay", "--print=none.go:1: x")
 	expect(exit.OK, `(?s)c1 +> test .*GET /tea.*404 [^\n]*answers the request of [^\n]*GET /tea`, "trace", "--messages")
 	expect(exit.Failed, "the run has no instances", "trace", "--instance=10.1.0.1:8080")

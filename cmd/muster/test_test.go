@@ -142,7 +142,7 @@ func TestTestGoesOnAfterAFailure(t *testing.T) {
 		{"TestPanics", "fail", "always", "panic: boom.*32 of 32 seeds"},
 		{"TestPanicsElsewhere", "fail", "always", "panic: bang"},
 		{"TestExits", "fail", "always", "exit status 1"},
-		{"TestHangs", "fail", "always", `timed out after 1h.*\[chan receive\]:\n\S+TestHangs`},
+		{"TestHangs", "fail", "always", `timed out after 1h.*\[chan receive, 60 minutes\]:\n\S+TestHangs`},
 		{"TestStartsATool", "skip", "unsupported", "starting another program"},
 		{"TestStartsItself", "skip", "unsupported", "starting another program"},
 		{"TestListensOnIPv6", "skip", "unsupported", "IPv6"},
@@ -165,7 +165,7 @@ func TestTestFindsTheLineOfAFlake(t *testing.T) {
 	checkDiagnoses(t, "muster test -json --preempt --max-delay 50ms --runs 200 ./flaky", []diagnosis{
 		{"TestRace", "fail", "race", "stock.go:11: delayed \\S+ before `Int32.Add\\(\\)`[^\n]*\n +rate: 10 of 10.*#3="},
 		{"TestSleeps", "fail", "timing", `takes ([789][.\d]*|10)ms.*stock_test.go:27: delayed`},
-		{"TestLosesAWakeUp", "fail", "race", `stock_test.go:42: delayed.*repeat: .*\[chan receive\]`},
+		{"TestLosesAWakeUp", "fail", "race", `stock_test.go:42: delayed.*repeat: .*\[chan receive, 10 minutes\]`},
 		{"TestSound", "pass", "", ""},
 		{"TestAfterSound", "pass", "", ""},
 		{"TestBubble", "pass", "", ""},

@@ -23,9 +23,11 @@ type goroutine struct {
 type frame struct{ call, position string }
 
 var (
-	// headingLine matches the runtime's heading of a stack, and that of goleak, which lists its stacks in brackets.
+	// headingLine matches the heading of a stack from the runtime, from sim.Machine.Stacks, or from goleak, which lists
+	// its stacks in brackets. The state is captured without the time that the goroutine has waited.
 	headingLine = regexp.MustCompile(
-		`^(\s*)\[?(goroutine \d+ (?:gp=.* )?\[(.*)\]:|Goroutine \d+ in state (.*), with .* on top of the stack:)$`)
+		`^(\s*)(?:\[|` + hostName + `: )?(goroutine \d+ (?:gp=.* |and \d+ more )?\[([^,]*).*\]:|` +
+			`Goroutine \d+ in state ([^,]*).*, with .* on top of the stack:)$`)
 	positionLine = regexp.MustCompile(`^\s+(\S.*):\d+( \+0x\w+)?( fp=.*)?$`)
 	elidedLine   = regexp.MustCompile(`^\s*\.\.\..* frames elided\.\.\.$`)
 	// addresses matches what differs between goroutines that are in the same place.

@@ -23,6 +23,11 @@ func TestDumps(t *testing.T) {
 				" Goroutine 2 in state select, with a.F on top of the stack:\na.F()\n\ta/a.go:1\n]",
 			"leaks:", "\nGoroutine 1 in state select, with a.F on top of the stack:\na.F\n\ta/a.go:1" + hint +
 				", and 1 other goroutine"},
+		{"goroutines that have waited for different times",
+			"goroutine 1 [select, 2 minutes]:\na.F()\n\ta/a.go:1\n\ngoroutine 2 [select]:\na.F()\n\ta/a.go:1",
+			"", "\ngoroutine 1 [select, 2 minutes]:\na.F\n\ta/a.go:1" + hint + ", and 1 other goroutine"},
+		{"a program that is still running", hostName + ": goroutine 1 and 2 more [sleep, 1s to 2s]:\na.F\n\ta/a.go:1",
+			"", "\ngoroutine 1 and 2 more [sleep, 1s to 2s]:\na.F\n\ta/a.go:1" + hint},
 		{"a heading without a stack", "goroutine 1 [running]:\ntext", "goroutine 1 [running]:\ntext", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {

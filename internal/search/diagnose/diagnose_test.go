@@ -184,7 +184,8 @@ func TestWeakEvidence(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 3, r.Runs.Of, "one without each fault, and the reduced run")
 	require.Empty(t, r.Lines)
-	require.Regexp(t, "(?s)does not fail without isolate.*still fails without pause.*Unknown.*Not found.*The budget ran out",
+	require.Regexp(t,
+		"(?s)does not fail without isolate.*still fails without pause.*Unknown.*Not found.*The budget ran out",
 		printed)
 	require.NotContains(t, printed, "Not tested")
 
