@@ -71,7 +71,7 @@ func TestDecodingAndForkingInABrowser(t *testing.T) {
 		ask("stacks", "n3", "n3: goroutine 1 [select, ")
 		ask("request", "n3:8848/nacos/v1/ns/operator/metrics", `{"status":"UP"}`)
 		ask("request", "--help", "the request must be")
-		ask("instance", v.run(`document.querySelector("#timeline-instances option").value`), "register")
+		ask("instance", v.run(`document.querySelector("#timeline-instances option").value`), "registration")
 
 		v.run(`document.querySelector("[name=seed]").value = "011"`)
 		v.follow("Fork the run")

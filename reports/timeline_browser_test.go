@@ -156,7 +156,7 @@ func TestALargeServedTimelineInABrowser(t *testing.T) {
 		close(finish)
 		v.follow("Fork the run")
 		await(t, ctx, `#timeline-reruns a[href^="/new#"]`)
-		v.sees("reruns", "$ action=fork&at=1234.500000s&machine=&seed=2 judged")
+		v.sees("reruns", "$ action=fork&at=1234.500000s&instance=&machine=&request=&seed=2&stacks=n3 judged")
 	})
 	require.Empty(t, complaints)
 }
