@@ -79,7 +79,9 @@ func (p *Printer) Add(ctx context.Context, program Program) (_ Program, err erro
 		}
 		p.added[program.SHA256] = printing
 	}
-	printing.Env, printing.MemoryLimit, printing.WorkLimit = program.Env, program.MemoryLimit, program.WorkLimit
+	printing.Env = program.Env
+	printing.MemoryLimit = program.MemoryLimit
+	printing.WorkLimit = program.WorkLimit
 	return printing, nil
 }
 

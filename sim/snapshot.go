@@ -140,7 +140,8 @@ func (s *Snapshot) Close() {
 func (w *World) clone() *World {
 	c := *w
 	c.options.Output, c.options.Delayed, c.options.Trace, c.ctx = nil, nil, nil, nil
-	c.options.Asserted, c.options.Changed, c.options.printer = nil, nil, nil
+	c.options.Asserted, c.options.Changed = nil, nil
+	c.options.printer = nil
 	c.queue, c.network, c.trace = w.queue.Clone(), w.network.Clone(), w.trace.Clone(nil)
 	c.trace.Hide = nil
 	c.cuts, c.clogs, c.due = slices.Clone(w.cuts), slices.Clone(w.clogs), nil

@@ -78,7 +78,9 @@ func (p Program) WithPrints(ctx context.Context, prints []Print) (Program, error
 		return p, changes.explain(plan, err)
 	}
 	module, err := restructure.Deferred(j.anonymous(compiled))
-	p.module, p.SHA256, p.Size = string(module), hashOf(module), int64(len(module))
+	p.module = string(module)
+	p.SHA256 = hashOf(module)
+	p.Size = int64(len(module))
 	return p, err
 }
 

@@ -67,8 +67,9 @@ func TestATestBinaryRunsAsOnLinux(t *testing.T) {
 	require.Equal(t, "p.test", built.Name)
 	sources, err := built.Sources(t.Context())
 	require.NoError(t, err)
-	require.Contains(t, sources,
-		guest.Source{Path: filepath.Join(dir, "p", "c_linux_test.go"), Name: "example/hello/p/c_linux_test.go"})
+	require.Contains(t, sources, guest.Source{
+		Path: filepath.Join(dir, "p", "c_linux_test.go"), Name: "example/hello/p/c_linux_test.go", IsOwn: true,
+	})
 
 	loaded, err := sim.Load(t.Context(), built)
 	require.NoError(t, err)

@@ -178,6 +178,7 @@ func (f Failure) Shrunk() (_ Failure, found bool) {
 		return f, false
 	}
 	scenario.Known, scenario.File, scenario.Command = f.Run.Known, "", f.Scenario.Command
-	f.Folder, f.Scenario = folder, scenario
+	f.Folder = folder
+	f.Scenario = scenario
 	return f, true
 }
