@@ -26,7 +26,7 @@ type Options struct {
 	Seed  uint64
 	// Jobs is how many rounds run at a time; 0 means 1.
 	Jobs int
-	// Unguided draws every case at random, without feedback. It is the baseline for measuring guidance.
+	// Unguided draws every case at random, without feedback. Tests use it to examine what is drawn.
 	Unguided bool
 	// Known holds the failures that are counted, and are no findings.
 	Known run.Known
